@@ -409,6 +409,8 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_election_tick(r, fx);
 	paxos_succession_tick(r, fx);
 	paxos_detour_tick(r);
+	paxos_source_tick(r);
+	paxos_feed_tick(r);
 	paxos_accept_tick(r, fx);
 	paxos_prepare_tick(r, fx);
 	paxos_catchup_tick(r, fx);

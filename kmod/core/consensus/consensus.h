@@ -241,6 +241,9 @@ struct paxos_feed {
 struct paxos_feeds {
 	u32 active;			/* the members that have a feed */
 	u32 following;			/* those of them whose feed has no last slot */
+	u32 subscribers;		/* the members that name this node as their source */
+	u32 elsewhere;			/* the members that name another node */
+	u32 served;			/* subscribers that have caught up since the last tick */
 	u8 turn;			/* the member that was served first in the last flush */
 	bool moved;			/* a feed advanced in the last flush, and may have more */
 	struct paxos_feed feed[PAXOS_MEMBERS_MAX];
@@ -379,6 +382,9 @@ void paxos_fetch_on_trimmed(struct paxos_replica *r, u8 from);
 
 /* feed.c */
 void paxos_feed_end(struct paxos_replica *r, unsigned int member);
+void paxos_feed_forget_member(struct paxos_replica *r, unsigned int member);
+void paxos_feed_on_hello(struct paxos_replica *r, u8 from);
+void paxos_feed_tick(struct paxos_replica *r);
 void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from);
 void paxos_feed_backlogged(struct paxos_replica *r);
 void paxos_feed_flush(struct paxos_replica *r, struct paxos_effects *fx);

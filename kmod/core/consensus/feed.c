@@ -12,11 +12,16 @@
  * never slows the others.
  *
  * A follower also keeps a following feed open while its peer uses it as a relay (row 19),
- * and passes each slot on as it delivers it.
+ * and passes each slot on as it delivers it.  It does the same for a *subscriber*, a learner that
+ * names it as its source (leader/source.c).  Unless a subscriber is waiting for a request, it gets
+ * its slots in one batch per tick, which saves both nodes most of the cost of a value.
  *
  * This file owns @r->feeds.  All messages are sent from the flush.
  */
 #include "../state/state.h"
+
+/* A subscriber's batch does not wait for the tick once it has this many slots. */
+#define BATCH_SLOTS	(PAXOS_WINDOW / 4)
 
 static void begin_feed(struct paxos_replica *r, u8 to, u64 from, u64 last)
 {
@@ -39,6 +44,59 @@ void paxos_feed_end(struct paxos_replica *r, unsigned int member)
 	r->feeds.following &= ~paxos_bit(member);
 }
 
+void paxos_feed_forget_member(struct paxos_replica *r, unsigned int member)
+{
+	paxos_feed_end(r, member);
+	r->feeds.subscribers &= ~paxos_bit(member);
+	r->feeds.elsewhere &= ~paxos_bit(member);
+}
+
+/* Can @slot be sent from memory?  Not if it is corrupt and trimmed: it will never be repaired. */
+static bool can_send_from_memory(const struct paxos_replica *r, u64 slot)
+{
+	const struct paxos_slot *at = paxos_slot_at(r, slot);
+
+	return at && !(at->faulty && slot <= r->trim);
+}
+
+/* Start a feed for each subscriber that has none.  One that is far behind must send a LEARN. */
+static void feed_subscribers(struct paxos_replica *r)
+{
+	u32 members = paxos_leads(r) ? 0 : r->feeds.subscribers & ~r->feeds.active;
+	unsigned int i;
+	u64 next;
+
+	for (i = 0; members >> i && i < r->members; i++) {
+		next = r->peer[i].commit + 1;
+		if (members & paxos_bit(i) && paxos_in_contact(r, i) &&
+		    (next > r->delivered || can_send_from_memory(r, next)) &&
+		    paxos_paths_open(&r->paths, i))
+			begin_feed(r, i, next, PAXOS_LEARN_ALL);
+	}
+}
+
+/* Note the source that a HELLO from @from has named.  Only that node keeps its stream. */
+void paxos_feed_on_hello(struct paxos_replica *r, u8 from)
+{
+	u16 source = r->peer[from].summary.source;
+	u32 bit = paxos_bit(from), here = source == r->settings.node ? bit : 0;
+	u32 elsewhere = source ? bit & ~here : 0;
+	struct paxos_feeds *feeds = &r->feeds;
+	u32 left = (feeds->subscribers & bit & ~here) | (elsewhere & ~feeds->elsewhere);
+
+	if (left & feeds->following)
+		paxos_feed_end(r, from);
+	feeds->subscribers = (feeds->subscribers & ~bit) | here;
+	feeds->elsewhere = (feeds->elsewhere & ~bit) | elsewhere;
+	feed_subscribers(r);
+}
+
+void paxos_feed_tick(struct paxos_replica *r)
+{
+	r->feeds.served = 0;
+	feed_subscribers(r);
+}
+
 /* A peer requests the slots from @m->slot on.  The request replaces its current feed. */
 void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -59,17 +117,10 @@ void paxos_feed_backlogged(struct paxos_replica *r)
 	u32 members = r->other_members & r->paths.backlogged & ~r->feeds.active;
 	unsigned int i;
 
+	members &= ~paxos_fed_elsewhere(r);
 	for (i = 0; members >> i && i < r->members; i++)
 		if (members & paxos_bit(i) && paxos_in_contact(r, i))
 			begin_feed(r, i, r->proposer.next_slot, PAXOS_LEARN_ALL);
-}
-
-/* Can @slot be sent from memory?  Not if it is corrupt and trimmed: it will never be repaired. */
-static bool can_send_from_memory(const struct paxos_replica *r, u64 slot)
-{
-	const struct paxos_slot *at = paxos_slot_at(r, slot);
-
-	return at && !(at->faulty && slot <= r->trim);
 }
 
 /* Send one LEARNT from memory, at most through slot @last.  It holds only chosen slots (rule 5). */
@@ -103,6 +154,8 @@ static void send_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to
 		feed->last = feed->next - 1;
 	if (feed->next > port_min(last, feed->last))
 		m.slot = feed->next - 1;
+	if (feed->next > r->delivered)
+		r->feeds.served |= r->feeds.subscribers & paxos_bit(to);
 	paxos_send_body(fx, paxos_bit(to), 0, m.type, paxos_writer_end(&writer, &m));
 }
 
@@ -167,16 +220,27 @@ static void advance_feed(struct paxos_replica *r, struct paxos_effects *fx, u8 t
 	}
 }
 
+/* Can @to's slots wait for the next tick? */
+static bool is_batching(const struct paxos_replica *r, u8 to)
+{
+	return r->feeds.served & ~r->voters & paxos_bit(to) &&
+	       r->feeds.feed[to].next + BATCH_SLOTS > r->delivered + 1 &&
+	       r->now_us >= r->peer[to].requested_us + paxos_heartbeat_us(r);
+}
+
 /*
- * Does @to's feed wait for a journal read, or for the next slot to relay?  Relaying ends when the
- * peer's HELLO reports a leader again.
+ * Does @to's feed wait for a journal read, or for more slots to relay?  Relaying ends when the
+ * peer's HELLO reports a leader again, and does not name this node as its source.
  */
 static bool feed_waits(const struct paxos_replica *r, u8 to)
 {
 	const struct paxos_feed *feed = &r->feeds.feed[to];
 
-	return feed->reading || (feed->next > r->delivered && r->feeds.following & paxos_bit(to) &&
-				 !paxos_leads(r) && !r->peer[to].leader_ballot);
+	if (feed->reading || !(r->feeds.following & paxos_bit(to)) || paxos_leads(r))
+		return feed->reading;
+	if (feed->next <= r->delivered)
+		return is_batching(r, to);
+	return !r->peer[to].leader_ballot || r->feeds.subscribers & paxos_bit(to);
 }
 
 /* Advance @to's feed until its path or @fx is full, or the feed has to wait. */

@@ -19,7 +19,9 @@
 #define STALLED		0x800
 #define NEVER_LEADS	0x1000
 #define REPORTS		0x2000
+#define FEEDS		0x4000
 #define ACKNOWLEDGES	0x8000
+#define SOURCE_SHIFT	16	/* a node id follows the flags */
 
 /* These share @promised with the impairment, which has the low 16 bits. */
 #define FOUNDER_SHIFT	16
@@ -66,7 +68,8 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 			   (summary->wants_survey ? WANTS_SURVEY : 0) |
 			   (summary->never_leads ? NEVER_LEADS : 0) |
 			   (summary->slow_links ? SLOW_LINKS : 0) |
-			   (summary->reports ? REPORTS : 0) |
+			   (summary->reports ? REPORTS : 0) | (summary->feeds ? FEEDS : 0) |
+			   (u64)summary->source << SOURCE_SHIFT |
 			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
 
@@ -98,6 +101,8 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.seeded = item.watermark.written & SEEDED,
 			.acknowledges = item.watermark.written & ACKNOWLEDGES,
 			.reports = item.watermark.written & REPORTS,
+			.feeds = item.watermark.written & FEEDS,
+			.source = item.watermark.written >> SOURCE_SHIFT,
 			.surveys = item.watermark.written & SURVEYS,
 			.wants_survey = item.watermark.written & WANTS_SURVEY,
 			.slow_links = item.watermark.written & SLOW_LINKS,

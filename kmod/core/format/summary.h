@@ -42,6 +42,8 @@ struct paxos_summary {
 	bool finalize;			/* it has a pending request for the newest log format */
 	bool acknowledges;		/* it sends ACKs (transport/path.h) */
 	bool reports;			/* it sends and accepts REPORT */
+	bool feeds;			/* it honors @source */
+	u16 source;			/* id of the follower that sends it the log; 0: none does */
 	bool seeded;			/* @seed is known */
 	u8 seed[16];			/* seed of its log (membership/identity.c) */
 };

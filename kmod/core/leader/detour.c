@@ -94,13 +94,25 @@ static u64 patience_us(const struct paxos_replica *r, unsigned int hop)
 	return 2 * (paxos_retry_us(r, hop, 0) + paxos_latency_of_quorum(r)) << r->detour.backoff;
 }
 
+/* Has this node waited too long for the requests or slots that go through member @hop? */
+bool paxos_detour_overdue(struct paxos_replica *r, unsigned int hop)
+{
+	return r->drained_us >= track_waiting(r) + patience_us(r, hop);
+}
+
+/* This learner's source has changed.  End any detour, and give the new route its full time. */
+void paxos_detour_restart(struct paxos_replica *r)
+{
+	set_route(r, -1);
+}
+
 /* Without a link to the leader: make paxos_pending_next_hop() skip a relay that is no help. */
 static void rotate_relay(struct paxos_replica *r, unsigned int relay)
 {
 	struct paxos_detour *d = &r->detour;
 
 	d->active = false;
-	if (r->drained_us < track_waiting(r) + patience_us(r, relay))
+	if (!paxos_detour_overdue(r, relay))
 		return;
 	d->relay = (relay + 1) % r->members;
 	if (paxos_pending_next_hop(r) == relay)
@@ -127,6 +139,8 @@ void paxos_detour_tick(struct paxos_replica *r)
 		rotate_relay(r, relay);
 		return;
 	}
+	if (r->source.node)
+		return;
 	due_us = track_waiting(r) + patience_us(r, leader);
 	overdue = r->drained_us >= due_us;
 	if (!d->active) {

@@ -20,6 +20,7 @@ void paxos_heartbeat_begin(struct paxos_replica *r)
 	r->heartbeat.delayed_from = ~0ull;
 	r->heartbeat.origins_notified = r->commit;
 	r->heartbeat.sent_us = 0;
+	r->heartbeat.learners_due_us = 0;
 	for (i = 0; i < r->members; i++) {
 		r->peer[i].acked_us = r->now_us;
 		r->peer[i].acked = 0;
@@ -41,6 +42,9 @@ void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, 
 		.flags = paxos_full_flag(fx),
 	};
 
+	/* A learner with a source gets no ACCEPTs, so it has not promised its leader's ballot. */
+	if (r->source.node && m->ballot < r->leader_ballot)
+		return;
 	if (m->ballot < paxos_promised(r)) {
 		paxos_nack(r, from, m->ballot, fx);
 		return;
@@ -95,12 +99,22 @@ static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u3
 	paxos_send(fx, to, 0, &m);
 }
 
-/* Send all other members a heartbeat with a new number, which they acknowledge. */
+/*
+ * Send the other members a heartbeat with a new number, which they acknowledge.  The learners with
+ * a source get only about four per election timeout, however many the barriers need.
+ */
 void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx)
 {
+	u32 to = r->other_members & ~paxos_fed_elsewhere(r);
+
+	if (to != r->other_members &&
+	    r->now_us + paxos_heartbeat_us(r) / 2 >= r->heartbeat.learners_due_us) {
+		r->heartbeat.learners_due_us = r->now_us + paxos_election_us(r) / 4;
+		to = r->other_members;
+	}
 	r->heartbeat.sent_us = r->now_us;
 	r->heartbeat.number++;
-	send_heartbeat(r, fx, r->other_members, false);
+	send_heartbeat(r, fx, to, false);
 }
 
 /* Is there a new commit index that the followers can learn only from the leader? */

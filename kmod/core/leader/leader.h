@@ -32,6 +32,7 @@ struct paxos_election {
 struct paxos_heartbeat {
 	u64 number;			/* of the newest heartbeat that wants a reply; only grows */
 	u64 sent_us;			/* when that was sent */
+	u64 learners_due_us;		/* when the learners with a source need the next one */
 	/*
 	 * A commit notice waits for an ACCEPT to carry it.  The wait began at @delayed_us, when the
 	 * replica's @commit_sent was @delayed_from.
@@ -199,6 +200,18 @@ struct paxos_detour {
 	u64 no_barrier_us;		/* the last tick without a barrier */
 };
 
+/* A learner's choice of the follower that sends it the log. */
+struct paxos_source {
+	u16 node;			/* that follower's id; 0: there is none */
+	u8 member;			/* its index, unless it has been removed since */
+	u8 turn;			/* how many followers were skipped as too slow */
+	u32 shunned;			/* the followers that recently did not answer */
+	u64 shunned_us;			/* when the last of them was added */
+	u64 lag, lag_us;		/* the slots that this node lacked, and when */
+	u64 leader_us;			/* the last tick with a link to a leader */
+	u64 ballot, ballot_us;		/* that leader's ballot, and the first such tick with it */
+};
+
 /* Is the time @a_us so much less than @b_us that the difference justifies a hand-over? */
 static inline bool paxos_much_less(u64 a_us, u64 b_us)
 {
@@ -269,7 +282,12 @@ void paxos_survey_report(const struct paxos_replica *r, int to, struct paxos_sum
 void paxos_survey_view(const struct paxos_replica *r, struct paxos_view *v);
 
 /* detour.c */
+bool paxos_detour_overdue(struct paxos_replica *r, unsigned int hop);
+void paxos_detour_restart(struct paxos_replica *r);
 void paxos_detour_tick(struct paxos_replica *r);
+
+/* source.c */
+void paxos_source_tick(struct paxos_replica *r);
 
 /* basic.c */
 void paxos_basic_abort_round(struct paxos_replica *r);

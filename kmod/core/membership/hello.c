@@ -136,6 +136,8 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 		.one_way = to >= 0 && !paxos_in_contact(r, to),
 		.acknowledges = !r->settings.unacknowledged,
 		.reports = r->settings.reports,
+		.feeds = !r->settings.unacknowledged,
+		.source = r->source.node,
 		.quorum = paxos_health_quorum(r),
 		.finalize = r->upgrade.announced,
 		.seeded = r->table.slot != 0,
@@ -614,6 +616,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	peer->fresh = m->flags & PAXOS_FLAG_FRESH;
 	peer->log_format = m->count;
 	peer->leader_ballot = paxos_ballot_valid(m->echo) ? m->echo : 0;
+	paxos_feed_on_hello(r, from);
 	paxos_config_digest_decode(m, hdr->from, &peer->config_digest);
 	paxos_crosscheck_update(r);
 	/*

@@ -31,7 +31,7 @@ static void forget_votes(struct paxos_replica *r, unsigned int index)
 	paxos_election_forget_member(r, index);
 	paxos_deferred_forget_member(r, index);
 	paxos_votes_forget_member(r, index);
-	paxos_feed_end(r, index);
+	paxos_feed_forget_member(r, index);
 	paxos_paths_close(&r->paths, index);
 }
 

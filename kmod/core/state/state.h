@@ -30,6 +30,11 @@
 #define PAXOS_RESEND_BYTES	(64u << 10)	/* of values repeated per tick, approximately */
 #define PAXOS_RESEND_BYTES_MIN	4096u	/* the same after a retry that brought no progress */
 
+/* With more learners than this, the followers send them the log (leader/source.c). */
+#ifndef PAXOS_FEW_LEARNERS
+#define PAXOS_FEW_LEARNERS	2u
+#endif
+
 /* What one step may append to the journal, in addition to one record for each message item. */
 #define PAXOS_STEP_RECORDS	8u
 #define PAXOS_STEP_BYTES	512u
@@ -205,6 +210,7 @@ struct paxos_replica {
 	struct paxos_latency latency;
 	struct paxos_survey survey;
 	struct paxos_detour detour;
+	struct paxos_source source;
 	struct paxos_basic basic;
 	struct paxos_barriers barriers;
 	struct paxos_space space;
@@ -308,6 +314,11 @@ static inline bool paxos_is_window_majority(const struct paxos_replica *r, u32 m
 {
 	return paxos_is_majority(r, r->delivered + 1, members) &&
 	       paxos_is_majority(r, r->delivered + PAXOS_WINDOW, members);
+}
+
+static inline bool paxos_has_many_learners(const struct paxos_replica *r)
+{
+	return paxos_count(r->newest.members & ~r->newest.voters) > PAXOS_FEW_LEARNERS;
 }
 
 /* ---- settings and timeouts ---- */
@@ -441,11 +452,25 @@ static inline bool paxos_linked(const struct paxos_replica *r, unsigned int memb
 	return paxos_in_contact(r, member) && !r->peer[member].one_way;
 }
 
+/* The follower that stands between this learner and the leader (leader/source.c); -1: none. */
+static inline int paxos_source(const struct paxos_replica *r)
+{
+	const struct paxos_source *s = &r->source;
+	int leader;
+
+	if (!s->node || r->member[s->member].node != s->node || !paxos_linked(r, s->member))
+		return -1;
+	leader = paxos_leader(r);
+	return leader >= 0 && leader != s->member && paxos_linked(r, leader) ? s->member : -1;
+}
+
 /* The relay that this node prefers to its link to the leader (leader/detour.c); -1: none. */
 static inline int paxos_detour(const struct paxos_replica *r)
 {
 	const struct paxos_detour *d = &r->detour;
 
+	if (r->source.node)
+		return paxos_source(r);
 	return d->active && d->ballot == r->leader_ballot && paxos_linked(r, d->relay) ?
 	       d->relay : -1;
 }
@@ -472,10 +497,17 @@ static inline bool paxos_is_unresponsive(const struct paxos_replica *r, unsigned
 	       !paxos_paths_receiving(&r->paths, member);
 }
 
+/* The learners that get the log from another node than this one. */
+static inline u32 paxos_fed_elsewhere(const struct paxos_replica *r)
+{
+	return r->feeds.elsewhere & ~r->voters;
+}
+
 /* The members that get the leader's ACCEPTs as it proposes, rather than later from a feed. */
 static inline u32 paxos_feed_live(const struct paxos_replica *r)
 {
-	return r->other_members & ~r->feeds.following & ~r->paths.backlogged;
+	return r->other_members & ~r->feeds.following & ~r->paths.backlogged &
+	       ~paxos_fed_elsewhere(r);
 }
 
 /* effects.c */

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Sources: in a group with many learners, the followers send them the log instead of the leader.
+ *
+ * Each learner picks a follower as its *source*, and names it in its HELLOs.  The source then keeps
+ * a feed open for it, and the leader sends it no ACCEPTs (consensus/feed.c).  The source is also
+ * the learner's relay, as in a detour, so it knows when the learner is waiting for a slot.  A
+ * follower sends little but votes, so a link that its learners fill delays only them.
+ *
+ * A learner without a suitable follower gets the leader's ACCEPTs, like a voter.  Safety depends on
+ * none of this, because a feed carries only chosen slots.
+ *
+ * This file owns r->source, and runs on a tick.
+ */
+#include "../state/state.h"
+
+/* In election timeouts: */
+#define KEEP_TIMEOUTS	2u	/* a source is kept without a leader, to spare the next one */
+#define SHUN_TIMEOUTS	5u	/* a source that did not answer is avoided */
+#define LAG_TIMEOUTS	5u	/* between two measurements of this node's lag */
+
+static bool has_passed(const struct paxos_replica *r, u64 since_us, u32 timeouts)
+{
+	return r->now_us - since_us >= timeouts * paxos_election_us(r);
+}
+
+/* With learn broadcast, a node learns from votes, which are of no use without the ACCEPTs. */
+static bool wants_source(const struct paxos_replica *r)
+{
+	return paxos_has_many_learners(r) && !paxos_broadcasts(r) && paxos_may_promise(r) &&
+	       r->newest.members & ~r->voters & paxos_bit(r->self);
+}
+
+/* A tie-breaker may have a thin link.  After an election, a follower's HELLO is out of date. */
+static bool may_feed(const struct paxos_replica *r, int i)
+{
+	const struct paxos_peer *peer = &r->peer[i];
+
+	return i != paxos_leader(r) && !(r->source.shunned & paxos_bit(i)) &&
+	       peer->summary.feeds && r->paths.link[i].acknowledges &&
+	       paxos_health_can_vote(r, i) && !paxos_never_leads(r, i) && !peer->summary.stopping &&
+	       (peer->leader_ballot == r->leader_ballot || !has_passed(r, r->source.ballot_us, 1));
+}
+
+/* The learners take the suitable followers in turn, both in the order of their ids; -1: none. */
+static int pick_follower(const struct paxos_replica *r)
+{
+	const struct paxos_config *config = &r->table.newest;
+	unsigned int i, count = 0, rank = r->source.turn;
+	u8 followers[PAXOS_VOTERS_MAX];
+	int at;
+
+	for (i = 0; i < config->members; i++) {
+		if (!config->member[i].voter) {
+			rank += config->member[i].node < r->settings.node;
+			continue;
+		}
+		at = paxos_replica_member(r, config->member[i].node);
+		if (at >= 0 && count < PAXOS_VOTERS_MAX && may_feed(r, at))
+			followers[count++] = at;
+	}
+	return count ? followers[rank % count] : -1;
+}
+
+/*
+ * Avoid a source that leaves requests or slots overdue.  If it is merely too slow, try the next
+ * follower, but not the leader, whose link the voters need.
+ */
+static void judge_source(struct paxos_replica *r, unsigned int source)
+{
+	u64 lag = r->learner.heard_commit - port_min(r->learner.heard_commit, r->commit);
+	struct paxos_source *s = &r->source;
+
+	if (paxos_detour_overdue(r, source) && !paxos_paths_receiving(&r->paths, source)) {
+		s->shunned |= paxos_bit(source);
+		s->shunned_us = r->now_us;
+		paxos_pending_retry_all(r);
+	}
+	if (!has_passed(r, s->lag_us, LAG_TIMEOUTS))
+		return;
+	s->turn += s->lag > PAXOS_WINDOW && lag > s->lag;
+	s->lag = lag;
+	s->lag_us = r->now_us;
+}
+
+/* Make member @source this node's source, or none if that is -1. */
+static void set_source(struct paxos_replica *r, int source)
+{
+	/* Without a path, the catch-up code would not ask the source for a stream. */
+	u16 node = source >= 0 && paxos_paths_open(&r->paths, source) ? r->member[source].node : 0;
+
+	if (node == r->source.node)
+		return;
+	r->source.node = node;
+	r->source.member = source;
+	r->source.lag = 0;
+	paxos_detour_restart(r);
+}
+
+void paxos_source_tick(struct paxos_replica *r)
+{
+	struct paxos_source *s = &r->source;
+	int leader = paxos_leader(r);
+
+	if (!wants_source(r)) {
+		set_source(r, -1);
+		return;
+	}
+	if (leader < 0 || !paxos_linked(r, leader)) {
+		if (has_passed(r, s->leader_us, KEEP_TIMEOUTS))
+			set_source(r, -1);
+		return;
+	}
+	s->leader_us = r->now_us;
+	if (s->ballot != r->leader_ballot) {
+		s->ballot = r->leader_ballot;
+		s->ballot_us = r->now_us;
+	}
+	if (has_passed(r, s->shunned_us, SHUN_TIMEOUTS))
+		s->shunned = 0;
+	if (paxos_source(r) >= 0)
+		judge_source(r, paxos_source(r));
+	/* An older leader sends every member its ACCEPTs. */
+	set_source(r, r->peer[leader].summary.feeds ? pick_follower(r) : -1);
+}

@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Groups with many learners: their sources.  A leads, and D to F are learners. */
+#include "../fixture.h"
+
+#define STEP_MS	5u
+
+static struct paxos_replica *replica(struct lab *lab, u8 node)
+{
+	return lab->node[node].replica;
+}
+
+/* What @node knows about @other. */
+static struct paxos_peer *peer_of(struct lab *lab, u8 node, u8 other)
+{
+	struct paxos_replica *r = replica(lab, node);
+
+	return &r->peer[paxos_replica_member(r, lab->node[other].id)];
+}
+
+static u32 timeout_ms(struct lab *lab)
+{
+	return replica(lab, A)->settings.election_ms;
+}
+
+/* Time passes, and each node ticks when it is due. */
+static void pass(struct lab *lab, u32 ms)
+{
+	u64 end_us = lab->now_us + ms * 1000ull;
+	u8 i;
+
+	while (lab->now_us < end_us) {
+		lab->now_us += STEP_MS * 1000;
+		for (i = 0; i < lab->nodes; i++)
+			if (lab->node[i].up && replica(lab, i)->tick_us <= lab->now_us)
+				lab_tick(lab, i, 0);
+		lab_settle(lab);
+	}
+}
+
+static void change(struct lab *lab, u8 asked, u8 op, u8 which)
+{
+	u64 cookie = 100 + lab->node[asked].answers;
+
+	lab_member(lab, asked, op, which, A, false, cookie);
+	pass(lab, 2 * timeout_ms(lab));
+	KUNIT_ASSERT_NOT_NULL(lab->test, lab_answer(lab, asked, cookie));
+	KUNIT_ASSERT_EQ(lab->test, lab_answer(lab, asked, cookie)->outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
+/* Three voters and @learners learners, which have been idle for a while. */
+static struct lab *group(struct kunit *test, u8 learners)
+{
+	struct lab *lab = lab_start(test, 3, 7);
+	u8 i, k;
+
+	lab_skip_in_kernel(test);
+	lab_elect(lab, A);
+	while (learners--)
+		change(lab, A, PAXOS_MEMBER_ADD, lab_join(lab));
+	for (i = 0; i < lab->nodes; i++)
+		for (k = 0; k < lab->nodes; k++)
+			if (i != k)
+				lab_reliable(lab, i, k);
+	pass(lab, 3 * timeout_ms(lab));
+	return lab;
+}
+
+static void cut(struct lab *lab, u8 a, u8 b)
+{
+	lab->cut[a] |= paxos_bit(b);
+	lab->cut[b] |= paxos_bit(a);
+}
+
+/* Propose @text on A, and return the nodes that it sends an ACCEPT.  No tick follows. */
+static u32 propose(struct lab *lab, const char *text)
+{
+	u32 sent = 0;
+	u8 i;
+
+	lab->now_us += 1000;
+	lab_propose(lab, A, text, 9);
+	for (i = 0; i < lab->nodes; i++)
+		sent |= lab_count(lab, A, i, PAXOS_ACCEPT) ? paxos_bit(i) : 0;
+	lab_settle(lab);
+	return sent;
+}
+
+static void barrier_on(struct lab *lab, u8 node, u64 cookie)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_BARRIER, .cookie = cookie };
+
+	lab_event(lab, node, event);
+}
+
+/* The nodes that have delivered @text. */
+static u32 holders(struct lab *lab, const char *text)
+{
+	u32 found = 0;
+	u8 i;
+
+	for (i = 0; i < lab->nodes; i++)
+		found |= log_find(lab, i, text) == 1 ? paxos_bit(i) : 0;
+	return found;
+}
+
+#define FOLLOWERS	(paxos_bit(B) | paxos_bit(C))
+#define LEARNERS	(paxos_bit(D) | paxos_bit(E) | paxos_bit(F))
+#define ALL		(paxos_bit(A) | FOLLOWERS | LEARNERS)
+
+/* ---- sources ---- */
+
+static void two_learners_get_the_leaders_accepts(struct kunit *test)
+{
+	struct lab *lab = group(test, 2);
+
+	KUNIT_EXPECT_EQ(test, propose(lab, "x"), FOLLOWERS | paxos_bit(D) | paxos_bit(E));
+}
+
+static void the_followers_share_three_learners(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	KUNIT_EXPECT_EQ(test, propose(lab, "x"), FOLLOWERS);
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL);
+	KUNIT_EXPECT_EQ(test, paxos_count(replica(lab, B)->feeds.following), 2);
+	KUNIT_EXPECT_EQ(test, paxos_count(replica(lab, C)->feeds.following), 1);
+}
+
+static void later_slots_wait_for_a_tick_or_a_full_batch(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u32 i;
+
+	propose(lab, "x");
+	propose(lab, "y");
+	KUNIT_EXPECT_EQ(test, holders(lab, "y"), ALL & ~LEARNERS);
+	lab_tick(lab, B, 0);
+	lab_tick(lab, C, 0);
+	lab_settle(lab);
+	KUNIT_EXPECT_EQ(test, holders(lab, "y"), ALL);
+	for (i = 1; i < PAXOS_WINDOW / 4; i++)
+		lab_propose(lab, A, "v", 9);
+	propose(lab, "z");
+	KUNIT_EXPECT_EQ(test, holders(lab, "z"), ALL);
+}
+
+static void requests_on_a_learner_wait_for_no_tick(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	propose(lab, "x");
+	lab_propose(lab, D, "mine", 1);
+	lab_settle(lab);
+	KUNIT_ASSERT_NOT_NULL(test, lab_answer(lab, D, 1));
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, D, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+
+	propose(lab, "y");
+	KUNIT_EXPECT_EQ(test, log_find(lab, E, "y"), 0);
+	barrier_on(lab, E, 2);
+	lab_settle(lab);
+	KUNIT_ASSERT_NOT_NULL(test, lab_answer(lab, E, 2));
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, E, 2)->slot, replica(lab, A)->commit);
+	KUNIT_EXPECT_EQ(test, log_find(lab, E, "y"), 1);
+}
+
+static void barriers_send_the_learners_no_heartbeats(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u32 i, voter = 0, learner = 0;
+
+	for (i = 1; i <= 10; i++) {
+		barrier_on(lab, A, i);
+		voter += lab_count(lab, A, B, PAXOS_HEARTBEAT);
+		learner += lab_count(lab, A, D, PAXOS_HEARTBEAT);
+		lab_settle(lab);
+	}
+	KUNIT_EXPECT_EQ(test, voter, 10);
+	KUNIT_EXPECT_LE(test, learner, 1);
+}
+
+/* D's proposal becomes overdue before the link to its source counts as failed. */
+static void a_silent_source_is_replaced_by_a_follower(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	cut(lab, B, D);
+	lab_propose(lab, D, "x", 1);
+	pass(lab, 3 * timeout_ms(lab) / 4);
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL);
+	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[C].id);
+	KUNIT_EXPECT_EQ(test, propose(lab, "y"), FOLLOWERS);
+}
+
+static void a_learner_that_reaches_no_follower_uses_the_leader(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	cut(lab, B, D);
+	cut(lab, C, D);
+	propose(lab, "x");
+	pass(lab, 3 * timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, propose(lab, "y"), FOLLOWERS | paxos_bit(D));
+	KUNIT_EXPECT_EQ(test, holders(lab, "x") & holders(lab, "y"), ALL);
+}
+
+/* D falls further and further behind, but it keeps making progress, so nothing is overdue. */
+static void a_source_that_is_too_slow_is_replaced(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	struct paxos_replica *d = replica(lab, D);
+	u32 ms;
+
+	for (ms = 0; ms < 11 * timeout_ms(lab) && d->source.node == lab->node[B].id; ms += 50) {
+		d->learner.heard_commit += 10;
+		d->moved_us = lab->now_us;
+		pass(lab, 50);
+	}
+	KUNIT_EXPECT_GE(test, ms, 5 * timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, d->source.node, lab->node[C].id);
+}
+
+static void a_tie_breaker_is_not_a_source(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	paxos_replica_set_never_leads(replica(lab, B), true);
+	pass(lab, timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, propose(lab, "x"), FOLLOWERS);
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL);
+	KUNIT_EXPECT_EQ(test, replica(lab, B)->feeds.active, 0);
+}
+
+/* With this setting, a node announces no more than an older module. */
+static void older_voters_are_not_relied_on(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	replica(lab, B)->settings.unacknowledged = true;
+	pass(lab, timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, paxos_count(replica(lab, C)->feeds.following), 3);
+	replica(lab, A)->settings.unacknowledged = true;
+	pass(lab, timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, propose(lab, "x"), FOLLOWERS | LEARNERS);
+	KUNIT_EXPECT_EQ(test, replica(lab, C)->feeds.active, 0);
+}
+
+static void a_new_leader_passes_its_learners_on(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	lab_power_cut(lab, A);
+	pass(lab, 3 * timeout_ms(lab) / 2);
+	KUNIT_ASSERT_TRUE(test, paxos_leads(replica(lab, B)));
+	KUNIT_EXPECT_EQ(test, paxos_count(paxos_fed_elsewhere(replica(lab, B))), 3);
+	lab_propose(lab, F, "x", 1);
+	pass(lab, 100);
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL & ~paxos_bit(A));
+}
+
+static void a_late_heartbeat_of_the_old_leader_is_ignored(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u64 old = replica(lab, A)->ballot;
+
+	lab_power_cut(lab, A);
+	pass(lab, 3 * timeout_ms(lab) / 2);
+	KUNIT_ASSERT_EQ(test, paxos_promised(replica(lab, E)), old);
+	say_heartbeat(lab, A, E, old, 0);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, E)->leader, lab->node[B].id);
+}
+
+/* Two windows of values are chosen before the next tick. */
+static void burst(struct lab *lab)
+{
+	u32 i;
+
+	for (i = 0; i < 2 * PAXOS_WINDOW; i++) {
+		lab_propose(lab, A, "v", 9);
+		if (i % 32 == 31)
+			lab_settle(lab);
+	}
+}
+
+/* The leader's last report from D is over a window old. */
+static void a_learner_with_a_source_is_promoted_under_load(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	burst(lab);
+	KUNIT_ASSERT_LT(test, peer_of(lab, A, D)->commit + PAXOS_WINDOW, replica(lab, A)->commit);
+	change(lab, A, PAXOS_MEMBER_PROMOTE, D);
+	lab_power_cut(lab, B);
+	propose(lab, "x");
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL & ~paxos_bit(B));
+}
+
+static struct kunit_case source_cases[] = {
+	KUNIT_CASE(two_learners_get_the_leaders_accepts),
+	KUNIT_CASE(the_followers_share_three_learners),
+	KUNIT_CASE(later_slots_wait_for_a_tick_or_a_full_batch),
+	KUNIT_CASE(requests_on_a_learner_wait_for_no_tick),
+	KUNIT_CASE(barriers_send_the_learners_no_heartbeats),
+	KUNIT_CASE(a_silent_source_is_replaced_by_a_follower),
+	KUNIT_CASE(a_learner_that_reaches_no_follower_uses_the_leader),
+	KUNIT_CASE(a_source_that_is_too_slow_is_replaced),
+	KUNIT_CASE(a_tie_breaker_is_not_a_source),
+	KUNIT_CASE(older_voters_are_not_relied_on),
+	KUNIT_CASE(a_new_leader_passes_its_learners_on),
+	KUNIT_CASE(a_late_heartbeat_of_the_old_leader_is_ignored),
+	KUNIT_CASE(a_learner_with_a_source_is_promoted_under_load),
+	{}
+};
+
+LAB_SUITE(source, source_cases);
