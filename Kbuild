@@ -52,7 +52,7 @@ paxos-y += $(addprefix kmod/core/leader/, \
 paxos-y += $(addprefix kmod/core/snapshot/, \
 	install.o renew.o trim.o)
 paxos-y += $(addprefix kmod/core/membership/, \
-	admission.o crosscheck.o hello.o identity.o members.o membership.o upgrade.o)
+	admission.o crosscheck.o hello.o identity.o members.o membership.o quiet.o upgrade.o)
 
 paxos_lock-y := \
 	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \

@@ -16,7 +16,7 @@ static bool peer_up(const struct paxos_replica *r, unsigned int i)
 	if (i == r->self)
 		return true;
 	return peer->session && peer->heard_us &&
-	       r->drained_us <= peer->heard_us + paxos_election_us(r) + paxos_heartbeat_us(r);
+	       r->drained_us <= paxos_alive_us(peer) + paxos_election_us(r) + paxos_heartbeat_us(r);
 }
 
 /* Does member @i report that it lost durable state, or a membership known to be wrong? */

@@ -26,8 +26,8 @@
  *		2. the sender's configuration digest, with the sender's id and @known 0
  *		   (membership/crosscheck.c); omitted while the sender is joining
  *		3. the sender's summary, with the receiver's id and @known 0 (summary.c)
- *		4. the disks that the sender has recorded for other members, as many as fit,
- *		   starting with the voters and the receiver; omitted in paxos_hello_reply()
+ *		4. the disks that the sender has recorded for the voters and the receiver, and
+ *		   then for some of the other members; omitted in paxos_hello_reply()
  *
  * REFUSED: rejects a HELLO, or a PREVOTE or PREPARE from a removed node.
  *	slot	slot of the newest configuration whose change the sender knows to be complete

@@ -13,6 +13,7 @@
 #define QUORUM		0x2
 #define FINALIZE	0x4
 #define SEEDED		0x8
+#define QUIET_SHIFT	4	/* two bits */
 #define SURVEYS		0x100
 #define WANTS_SURVEY	0x200
 #define SLOW_LINKS	0x400
@@ -22,6 +23,7 @@
 #define FEEDS		0x4000
 #define ACKNOWLEDGES	0x8000
 #define SOURCE_SHIFT	16	/* a node id follows the flags */
+#define HEARD_SHIFT	32
 
 /* These share @promised with the impairment, which has the low 16 bits. */
 #define FOUNDER_SHIFT	16
@@ -69,7 +71,8 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 			   (summary->never_leads ? NEVER_LEADS : 0) |
 			   (summary->slow_links ? SLOW_LINKS : 0) |
 			   (summary->reports ? REPORTS : 0) | (summary->feeds ? FEEDS : 0) |
-			   (u64)summary->source << SOURCE_SHIFT |
+			   (u64)summary->source << SOURCE_SHIFT | summary->quiet << QUIET_SHIFT |
+			   (u64)summary->heard << HEARD_SHIFT |
 			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
 
@@ -103,6 +106,8 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.reports = item.watermark.written & REPORTS,
 			.feeds = item.watermark.written & FEEDS,
 			.source = item.watermark.written >> SOURCE_SHIFT,
+			.quiet = item.watermark.written >> QUIET_SHIFT & 3,
+			.heard = item.watermark.written >> HEARD_SHIFT,
 			.surveys = item.watermark.written & SURVEYS,
 			.wants_survey = item.watermark.written & WANTS_SURVEY,
 			.slow_links = item.watermark.written & SLOW_LINKS,

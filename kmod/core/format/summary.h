@@ -19,6 +19,13 @@ struct paxos_bad_link {
 	u8 fault;			/* enum paxos_link_fault; 0: it has no bad link */
 };
 
+/* Whether a node would do without a peer's periodic HELLOs (membership/quiet.c). */
+enum paxos_quiet_level {
+	PAXOS_QUIET_NONE,
+	PAXOS_QUIET_OFFERED,		/* it would, and waits for the peer's offer */
+	PAXOS_QUIET_AGREED,		/* both would, and it has paused its own */
+};
+
 /* What a HELLO reports about its sender, apart from disks and membership. */
 struct paxos_summary {
 	u32 version;			/* PAXOS_VERSION_CODE of the sender's module */
@@ -44,6 +51,8 @@ struct paxos_summary {
 	bool reports;			/* it sends and accepts REPORT */
 	bool feeds;			/* it honors @source */
 	u16 source;			/* id of the follower that sends it the log; 0: none does */
+	u8 quiet;			/* enum paxos_quiet_level, towards the receiver */
+	u32 heard;			/* from the leader: see paxos_quiet_heard() */
 	bool seeded;			/* @seed is known */
 	u8 seed[16];			/* seed of its log (membership/identity.c) */
 };

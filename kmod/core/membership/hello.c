@@ -26,6 +26,8 @@
 #include "../format/datagram.h"
 #include "../state/state.h"
 
+#define OTHERS_LISTED	2u	/* disks in a routine HELLO; see others_to_list() */
+
 /*
  * Returns true if @hdr names the current sessions of both nodes.  Otherwise one of them may have
  * restarted: a HELLO is scheduled, and the message must be dropped.
@@ -138,6 +140,8 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 		.reports = r->settings.reports,
 		.feeds = !r->settings.unacknowledged,
 		.source = r->source.node,
+		.quiet = to >= 0 ? r->peer[to].quiet : PAXOS_QUIET_NONE,
+		.heard = paxos_quiet_heard(r),
 		.quorum = paxos_health_quorum(r),
 		.finalize = r->upgrade.announced,
 		.seeded = r->table.slot != 0,
@@ -156,6 +160,63 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 static_assert(PAXOS_BODY_SIZE + (4 + 2 * PAXOS_VOTERS_MAX) * sizeof(struct paxos_wire_disk) <=
 	      PAXOS_HELLO_MAX, "what a HELLO must say fits a datagram");
 
+/* Begin a HELLO for @node, whose index is @to or -1, with all that it says about this node. */
+static void put_self(const struct paxos_replica *r, const struct paxos_effects *fx,
+		     struct paxos_message *m, struct paxos_writer *writer, u16 node, int to)
+{
+	struct paxos_watermark watermark;
+
+	own_watermark(r, &watermark);
+	*m = (struct paxos_message) {
+		.type = PAXOS_HELLO,
+		.commit = r->commit,
+		.number = watermark.incarnation,
+		.ballot = watermark.promised,
+		.slot = watermark.durable,
+		.echo = reachable_leader_ballot(r, to),
+		.index = fx->journal_used,
+		.count = PAXOS_LOG_FORMAT,
+		.flags = (r->confirmed ? 0 : PAXOS_FLAG_FRESH) |
+			 (r->forgotten ? PAXOS_FLAG_FORGOTTEN : 0) | paxos_full_flag(fx),
+	};
+	paxos_writer_disk(writer, r->settings.node, &watermark);
+	put_config_digest(r, writer);
+	put_summary(r, writer, node, to);
+}
+
+/* A checksum of what put_self() reports, which changes when the peers must be told. */
+static u32 self_checksum(const struct paxos_replica *r, const struct paxos_effects *fx)
+{
+	u8 body[PAXOS_BODY_SIZE + 3 * sizeof(struct paxos_wire_disk)];
+	struct paxos_writer writer;
+	struct paxos_message m;
+
+	paxos_writer_begin(&writer, body, sizeof(body));
+	put_self(r, fx, &m, &writer, 0, -1);
+	return port_crc(body, paxos_writer_end(&writer, &m));
+}
+
+/*
+ * Those of the @others whose disks the next HELLO to member @to lists.  A peer that has just
+ * started or returned needs all of their watermarks.  Later it gets a few at a time, in turn.
+ */
+static u32 others_to_list(struct paxos_replica *r, u8 to, u32 others)
+{
+	struct paxos_peer *peer = &r->peer[to];
+	unsigned int n, i;
+	u32 listed = 0;
+
+	if (!paxos_linked(r, to) || r->now_us < peer->complete_until_us)
+		return others;
+	for (n = 0; n < r->members && paxos_count(listed) < OTHERS_LISTED; n++) {
+		i = peer->next_listed % r->members;
+		peer->next_listed = i + 1;
+		if (disk_is_recorded(r, i))
+			listed |= others & paxos_bit(i);
+	}
+	return listed;
+}
+
 /*
  * A HELLO must fit one datagram, because fragments are accepted only within a session.  In a large
  * group, only the disks of the voters and the receiver are sure to fit.  @to is the index of @node,
@@ -163,27 +224,15 @@ static_assert(PAXOS_BODY_SIZE + (4 + 2 * PAXOS_VOTERS_MAX) * sizeof(struct paxos
  */
 static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 node, int to)
 {
-	struct paxos_message m = { .type = PAXOS_HELLO, .commit = r->commit };
 	u32 receiver = to < 0 ? 0 : paxos_bit(to), first = r->voters | receiver;
 	struct paxos_writer writer;
-	struct paxos_watermark watermark;
+	struct paxos_message m;
 
-	own_watermark(r, &watermark);
-	m.number = watermark.incarnation;
-	m.ballot = watermark.promised;
-	m.slot = watermark.durable;
-	m.echo = reachable_leader_ballot(r, to);
-	m.index = fx->journal_used;
-	m.count = PAXOS_LOG_FORMAT;
-	m.flags = (r->confirmed ? 0 : PAXOS_FLAG_FRESH) |
-		  (r->forgotten ? PAXOS_FLAG_FORGOTTEN : 0) | paxos_full_flag(fx);
 	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_HELLO_MAX);
-	paxos_writer_disk(&writer, r->settings.node, &watermark);
-	put_config_digest(r, &writer);
-	put_summary(r, &writer, node, to);
+	put_self(r, fx, &m, &writer, node, to);
 	if (receiver) {
 		put_disks(r, &writer, to, first);
-		put_disks(r, &writer, to, ~first);
+		put_disks(r, &writer, to, others_to_list(r, to, ~first));
 	}
 	paxos_send_body(fx, receiver, 0, m.type, paxos_writer_end(&writer, &m));
 }
@@ -350,6 +399,7 @@ static void establish_session(struct paxos_replica *r, const struct paxos_hdr *h
 	peer->format = hdr->format;
 	peer->incarnation = m->number;
 	peer->commit = 0;
+	peer->complete_until_us = r->now_us + paxos_election_us(r);
 	peer->one_way_since_us = 0;
 	peer->trim = 0;
 	memset(peer->loss, 0, sizeof(peer->loss));
@@ -506,8 +556,9 @@ static void note_newest(struct paxos_replica *r, const struct paxos_hdr *hdr,
 
 /*
  * Must the sender of a HELLO wait, because another session of member @from may still be running?
- * An idle node sends four HELLOs per election timeout, and one of them may be lost.  A session that
- * has announced its stop or lost durable state has no claim to the id.
+ * An idle node sends four HELLOs per election timeout, and one of them may be lost.  A quiet one
+ * must be asked first.  A session that has announced its stop or lost durable state has no claim to
+ * the id.
  *
  * Safety does not depend on this timeout.  Whichever session is established, the other one cannot
  * vote here, and is later refused as stale.
@@ -516,10 +567,11 @@ static bool must_wait(const struct paxos_replica *r, const struct paxos_hdr *hdr
 {
 	const struct paxos_peer *peer = &r->peer[from];
 	const struct paxos_hello_order *order = &peer->order;
+	u64 alive_us = port_max(order->arrived_us, peer->vouched_us);
 
 	return r->member[from].known && peer->session && hdr->from_session != peer->session &&
 	       order->message && !(order->states & (STOPPING | FORGOTTEN)) &&
-	       r->drained_us < order->arrived_us + 3 * paxos_election_us(r) / 4;
+	       r->drained_us < alive_us + 3 * paxos_election_us(r) / 4;
 }
 
 /*
@@ -566,6 +618,8 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	 */
 	if (proves_rollback(r, m))
 		paxos_mark_forgotten(r, hdr->from);
+	if (hdr->from_session != peer->session)
+		paxos_quiet_on_rival(r, from);
 	if (!must_wait(r, hdr, from))
 		note_hello_session(r, hdr, m, from);
 	if (hdr->to_session != r->settings.nonce) {
@@ -617,6 +671,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	peer->log_format = m->count;
 	peer->leader_ballot = paxos_ballot_valid(m->echo) ? m->echo : 0;
 	paxos_feed_on_hello(r, from);
+	paxos_quiet_on_hello(r, from);
 	paxos_config_digest_decode(m, hdr->from, &peer->config_digest);
 	paxos_crosscheck_update(r);
 	/*
@@ -643,31 +698,37 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 }
 
 /*
- * Schedule the periodic HELLOs.  They are frequent while this node is unconfirmed or the peer is
- * out of contact.  Otherwise four are sent per election timeout, so that followers, which exchange
- * no other messages, can detect each other's failure.  A displaced node sends none, and neither
- * does a node whose removal is complete.
+ * HELLOs are frequent while this node is unconfirmed or member @i is out of contact, and rare if
+ * the two are quiet.  Otherwise four are sent per election timeout, so that followers, which
+ * exchange no other messages, can detect each other's failure.
  */
-void paxos_hello_tick(struct paxos_replica *r)
+static u64 hello_interval_us(const struct paxos_replica *r, unsigned int i)
 {
-	u64 idle_interval_us = paxos_election_us(r) / 4;
-	u64 busy_interval_us = port_min(2 * paxos_heartbeat_us(r), idle_interval_us);
+	u64 idle_us = paxos_election_us(r) / 4;
+
+	if (!r->confirmed || !paxos_in_contact(r, i))
+		return port_min(2 * paxos_heartbeat_us(r), idle_us);
+	return r->peer[i].quiet == PAXOS_QUIET_AGREED ? paxos_quiet_interval_us(r) : idle_us;
+}
+
+/*
+ * Schedule the periodic HELLOs.  A displaced node sends none, and neither does a node whose removal
+ * is complete.
+ */
+void paxos_hello_tick(struct paxos_replica *r, const struct paxos_effects *fx)
+{
 	unsigned int i;
 
 	/* Slots delivered since the last comparison may have changed this node's digest. */
 	paxos_crosscheck_update(r);
+	paxos_quiet_tick(r, paxos_has_many_learners(r) ? self_checksum(r, fx) : 0);
 	if (r->admission.removal_complete || r->founder.displaced_by)
 		return;
 	if (paxos_health_changed(r))
 		paxos_schedule_hellos(r);
-	for (i = 0; i < r->members; i++) {
-		struct paxos_peer *peer = &r->peer[i];
-		bool often = !r->confirmed || !paxos_in_contact(r, i);
-
-		if (r->now_us - peer->hello_sent_us >=
-		    (often ? busy_interval_us : idle_interval_us))
-			peer->hello_due = true;
-	}
+	for (i = 0; i < r->members; i++)
+		if (r->now_us - r->peer[i].hello_sent_us >= hello_interval_us(r, i))
+			r->peer[i].hello_due = true;
 }
 
 /*

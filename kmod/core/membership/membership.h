@@ -63,6 +63,12 @@ struct paxos_crosscheck {
 	bool outvoted;			/* too few agree, so this node neither votes nor delivers */
 };
 
+/* Since when this node's HELLOs have reported the same about it. */
+struct paxos_quiet {
+	u32 checksum;			/* of that report */
+	u64 changed_us;
+};
+
 /* The membership change that a local caller is waiting for. */
 struct paxos_membership {
 	u8 phase;			/* enum phase in membership.c; 0: there is none */
@@ -97,8 +103,15 @@ bool paxos_hello_check_sessions(struct paxos_replica *r, const struct paxos_hdr 
 void paxos_hello_reply(struct paxos_replica *r, u16 node, struct paxos_effects *fx);
 void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		    const struct paxos_message *m, u8 from, struct paxos_effects *fx);
-void paxos_hello_tick(struct paxos_replica *r);
+void paxos_hello_tick(struct paxos_replica *r, const struct paxos_effects *fx);
 void paxos_hello_flush(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* quiet.c */
+u64 paxos_quiet_interval_us(const struct paxos_replica *r);
+u32 paxos_quiet_heard(const struct paxos_replica *r);
+void paxos_quiet_tick(struct paxos_replica *r, u32 checksum);
+void paxos_quiet_on_hello(struct paxos_replica *r, u8 from);
+void paxos_quiet_on_rival(struct paxos_replica *r, u8 from);
 
 /* admission.c */
 void paxos_admission_init(struct paxos_replica *r);

@@ -30,7 +30,7 @@
 #define PAXOS_RESEND_BYTES	(64u << 10)	/* of values repeated per tick, approximately */
 #define PAXOS_RESEND_BYTES_MIN	4096u	/* the same after a retry that brought no progress */
 
-/* With more learners than this, the followers send them the log (leader/source.c). */
+/* With more learners than this, leader/source.c and membership/quiet.c limit their traffic. */
 #ifndef PAXOS_FEW_LEARNERS
 #define PAXOS_FEW_LEARNERS	2u
 #endif
@@ -124,6 +124,12 @@ struct paxos_peer {
 	bool hello_is_reply;		/* the one that is due replies to the peer's */
 	u64 hello_sent_us;		/* 0: the next one need not wait */
 	u64 reply_sent_us;		/* the last one that was a reply; 0: none */
+	u64 complete_until_us;		/* until then, they list as many disks as fit */
+	u8 next_listed;			/* after that, the next index whose disk has its turn */
+
+	/* membership/quiet.c. */
+	u8 quiet;			/* enum paxos_quiet_level: what this node tells the peer */
+	u64 vouched_us;			/* it counts as heard until then, although it was quiet */
 
 	/* membership/admission.c. */
 	bool confirms_disks;		/* it lists the same disk as this node for every voter */
@@ -223,6 +229,7 @@ struct paxos_replica {
 	struct paxos_admission admission;
 	struct paxos_founder founder;
 	struct paxos_crosscheck crosscheck;
+	struct paxos_quiet quiet;
 	struct paxos_membership change;
 	struct paxos_upgrade upgrade;
 };
@@ -437,13 +444,19 @@ static inline bool paxos_never_leads(const struct paxos_replica *r, unsigned int
 	       (member == r->self ? r->succession.never : r->peer[member].summary.never_leads);
 }
 
-/* True if @member has a session, and was heard from within an election timeout. */
+/* When @peer was last known to be alive: from its own message or, if it is quiet, the leader's. */
+static inline u64 paxos_alive_us(const struct paxos_peer *peer)
+{
+	return port_max(peer->heard_us, peer->vouched_us);
+}
+
+/* True if @member has a session, and was alive within an election timeout. */
 static inline bool paxos_in_contact(const struct paxos_replica *r, unsigned int member)
 {
 	const struct paxos_peer *peer = &r->peer[member];
 
 	return peer->session && peer->heard_us &&
-	       r->drained_us <= peer->heard_us + paxos_election_us(r);
+	       r->drained_us <= paxos_alive_us(peer) + paxos_election_us(r);
 }
 
 /* Does the link to @member work in both directions? */

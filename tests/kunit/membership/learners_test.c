@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Groups with many learners: their sources.  A leads, and D to F are learners. */
+/* Groups with many learners: their sources, and quiet pairs.  A leads, and D to F are learners. */
 #include "../fixture.h"
 
 #define STEP_MS	5u
@@ -15,6 +15,13 @@ static struct paxos_peer *peer_of(struct lab *lab, u8 node, u8 other)
 	struct paxos_replica *r = replica(lab, node);
 
 	return &r->peer[paxos_replica_member(r, lab->node[other].id)];
+}
+
+static u8 health_of(struct lab *lab, u8 node, u8 other)
+{
+	int member = paxos_replica_member(replica(lab, node), lab->node[other].id);
+
+	return lab_view(lab, node)->peer[member].health;
 }
 
 static u32 timeout_ms(struct lab *lab)
@@ -312,3 +319,189 @@ static struct kunit_case source_cases[] = {
 };
 
 LAB_SUITE(source, source_cases);
+
+/* ---- quiet pairs ---- */
+
+/* Count @from's HELLOs to @to in @timeouts.  Meanwhile all nodes must see each other as healthy. */
+static u32 count_hellos(struct lab *lab, u8 from, u8 to, u32 timeouts)
+{
+	u64 end_us = lab->now_us + timeouts * timeout_ms(lab) * 1000ull, sent_us;
+	const struct paxos_view *view;
+	u32 count = 0;
+	u8 i, k;
+
+	while (lab->now_us < end_us) {
+		sent_us = peer_of(lab, from, to)->hello_sent_us;
+		pass(lab, 50);
+		count += peer_of(lab, from, to)->hello_sent_us != sent_us;
+		for (i = 0; i < lab->nodes; i++) {
+			view = lab_view(lab, i);
+			for (k = 0; k < view->peers; k++)
+				KUNIT_ASSERT_EQ(lab->test, view->peer[k].health, PAXOS_HEALTH_OK);
+		}
+	}
+	return count;
+}
+
+static void only_pairs_with_a_learner_and_without_the_leader_are_quiet(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	KUNIT_EXPECT_EQ(test, count_hellos(lab, D, E, 32), 2);
+	KUNIT_EXPECT_LE(test, count_hellos(lab, B, D, 2), 1);
+	KUNIT_EXPECT_GE(test, count_hellos(lab, B, C, 2), 7);
+	KUNIT_EXPECT_GE(test, count_hellos(lab, D, A, 2), 7);
+}
+
+static void two_learners_are_not_quiet(struct kunit *test)
+{
+	KUNIT_EXPECT_GE(test, count_hellos(group(test, 2), D, E, 2), 7);
+}
+
+/* An older module's HELLO has no offer.  Here E's have none, because it has just changed. */
+static void a_peer_that_makes_no_offer_keeps_getting_hellos(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	replica(lab, E)->quiet.changed_us = lab->now_us;
+	pass(lab, 100);
+	KUNIT_EXPECT_EQ(test, peer_of(lab, D, E)->quiet, PAXOS_QUIET_OFFERED);
+	KUNIT_EXPECT_GE(test, count_hellos(lab, D, E, 1), 3);
+}
+
+static void a_change_is_reported_although_hellos_are_lost(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	lab->cut[E] = paxos_bit(D);
+	propose(lab, "x");
+	pass(lab, timeout_ms(lab) / 3);
+	lab->cut[E] = 0;
+	pass(lab, timeout_ms(lab) / 3);
+	KUNIT_EXPECT_EQ(test, peer_of(lab, D, E)->commit, replica(lab, A)->commit);
+	count_hellos(lab, D, E, 3);
+	KUNIT_EXPECT_EQ(test, peer_of(lab, D, E)->watermark.durable, replica(lab, A)->commit);
+	KUNIT_EXPECT_EQ(test, count_hellos(lab, D, E, 2), 0);
+}
+
+static void a_burst_does_not_make_a_quiet_peer_look_behind(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	pass(lab, 2 * timeout_ms(lab));
+	burst(lab);
+	KUNIT_EXPECT_EQ(test, health_of(lab, D, E), PAXOS_HEALTH_OK);
+	KUNIT_EXPECT_EQ(test, health_of(lab, D, C), PAXOS_HEALTH_OK);
+}
+
+static void a_failed_quiet_peer_is_noticed(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	lab_power_cut(lab, E);
+	pass(lab, 7 * timeout_ms(lab) / 4);
+	KUNIT_EXPECT_EQ(test, health_of(lab, D, E), PAXOS_HEALTH_UNREACHABLE);
+	KUNIT_EXPECT_EQ(test, health_of(lab, B, E), PAXOS_HEALTH_UNREACHABLE);
+	KUNIT_EXPECT_EQ(test, peer_of(lab, D, F)->quiet, PAXOS_QUIET_AGREED);
+}
+
+static void a_failed_link_between_quiet_peers_is_noticed(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	cut(lab, D, E);
+	pass(lab, 18 * timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, health_of(lab, D, E), PAXOS_HEALTH_UNREACHABLE);
+	KUNIT_EXPECT_EQ(test, health_of(lab, E, D), PAXOS_HEALTH_UNREACHABLE);
+}
+
+static void quiet_peers_stay_in_contact_when_the_leader_fails(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u32 ms;
+
+	lab_power_cut(lab, A);
+	for (ms = 0; ms < 3 * timeout_ms(lab); ms += STEP_MS) {
+		pass(lab, STEP_MS);
+		KUNIT_ASSERT_EQ(test, health_of(lab, D, E), PAXOS_HEALTH_OK);
+		KUNIT_ASSERT_EQ(test, health_of(lab, D, B), PAXOS_HEALTH_OK);
+		KUNIT_ASSERT_EQ(test, health_of(lab, B, D), PAXOS_HEALTH_OK);
+	}
+}
+
+/* Rule 10: a copy of E's disk contacts only D, which has not heard E itself for seconds. */
+static void a_copy_does_not_displace_a_quiet_original(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	struct node *e = &lab->node[E];
+	u32 i;
+
+	pass(lab, 2 * timeout_ms(lab));
+	for (i = 0; i < 10; i++) {
+		/* The fixture does not number its messages, but every real node does. */
+		peer_of(lab, D, E)->order.message = 1;
+		lab_hello(lab, E, D, e->disk, e->session + 1, lab->node[D].session, ~0u);
+		lab_drop(lab, D, E, PAXOS_REFUSED);
+		pass(lab, timeout_ms(lab) / 5);
+		KUNIT_ASSERT_EQ(test, peer_of(lab, D, E)->session, e->session);
+	}
+	KUNIT_EXPECT_EQ(test, health_of(lab, D, E), PAXOS_HEALTH_REFUSED);
+}
+
+static void a_quiet_peer_restarts(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	lab_restart(lab, E);
+	pass(lab, 3 * timeout_ms(lab) / 2);
+	KUNIT_EXPECT_EQ(test, peer_of(lab, D, E)->session, lab->node[E].session);
+	count_hellos(lab, D, E, 3);
+	KUNIT_EXPECT_EQ(test, count_hellos(lab, D, E, 2), 0);
+}
+
+/* The learners whose disks are in A's next HELLO to B. */
+static u32 listed_learners(struct lab *lab)
+{
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+	struct letter *letter;
+	u32 listed = 0;
+
+	lab_tick(lab, A, timeout_ms(lab) / 4);
+	letter = lab_take(lab, A, B, PAXOS_HELLO);
+	KUNIT_ASSERT_NOT_NULL(lab->test, letter);
+	while (paxos_message_next(&letter->message, &cursor, &item))
+		listed |= item.watermark.known ? paxos_bit(item.slot - 1) : 0;
+	KUNIT_EXPECT_EQ(lab->test, listed & ~LEARNERS, ALL & ~LEARNERS);
+	return listed & LEARNERS;
+}
+
+static void disks_are_listed_in_turn_except_after_a_restart(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u32 first = listed_learners(lab);
+
+	KUNIT_EXPECT_EQ(test, paxos_count(first), 2);
+	KUNIT_EXPECT_EQ(test, first | listed_learners(lab), LEARNERS);
+	pass(lab, timeout_ms(lab));
+	lab_restart(lab, B);
+	pass(lab, timeout_ms(lab) / 2);
+	KUNIT_EXPECT_EQ(test, listed_learners(lab), LEARNERS);
+}
+
+static struct kunit_case quiet_cases[] = {
+	KUNIT_CASE(only_pairs_with_a_learner_and_without_the_leader_are_quiet),
+	KUNIT_CASE(two_learners_are_not_quiet),
+	KUNIT_CASE(a_peer_that_makes_no_offer_keeps_getting_hellos),
+	KUNIT_CASE(a_change_is_reported_although_hellos_are_lost),
+	KUNIT_CASE(a_burst_does_not_make_a_quiet_peer_look_behind),
+	KUNIT_CASE(a_failed_quiet_peer_is_noticed),
+	KUNIT_CASE(a_failed_link_between_quiet_peers_is_noticed),
+	KUNIT_CASE(quiet_peers_stay_in_contact_when_the_leader_fails),
+	KUNIT_CASE(a_copy_does_not_displace_a_quiet_original),
+	KUNIT_CASE(a_quiet_peer_restarts),
+	KUNIT_CASE(disks_are_listed_in_turn_except_after_a_restart),
+	{}
+};
+
+LAB_SUITE(quiet, quiet_cases);
