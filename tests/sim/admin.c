@@ -230,6 +230,10 @@ static bool draw_change(struct sim *sim, struct paxos_change *change)
 	u32 voters = __builtin_popcount(config->voters);
 
 	*change = (struct paxos_change) { .force = !sim_below(sim, 4) };
+	if (__builtin_popcount(learners) < sim->config.learners && sim->nodes < TWIN) {
+		add(sim, change);
+		return true;
+	}
 	switch (sim_below(sim, 8)) {
 	case 0 ... 2:
 		if ((sim->nodes == TWIN && !applicants(sim)) || __builtin_popcount(learners) > 2)

@@ -106,6 +106,7 @@ enum incident {
 
 struct config {
 	u32 members, voters;		/* at the beginning: nodes 1 .. members, which all vote */
+	u32 learners;			/* with fewer of them, every change adds one */
 	u32 joiners;			/* nodes that may join where nothing else changes */
 	u8 mode, learn;			/* enum paxos_mode, enum paxos_learn */
 	u32 drift_permille;		/* clocks run so much too fast or too slow, at most */
