@@ -119,7 +119,10 @@ void paxos_nl_event(struct net *net, const char *name, u64 sequence,
 				GFP_NOWAIT | __GFP_NOWARN);
 }
 
-/* Multicast that the slots through @slot were delivered.  Called by announce.c. */
+/*
+ * Multicast that the slots through @slot were delivered.  Called by announce.c.  The name must stay
+ * the first attribute, because listeners filter by it.
+ */
 void paxos_nl_announce(struct net *net, const char *name, u64 slot)
 {
 	struct sk_buff *skb;

@@ -7,6 +7,7 @@
  * libnl's folds errnos together (ESTALE and EAGAIN must be told apart here),
  * drops extack messages, and expects answers in the order of the requests.
  */
+#include <arpa/inet.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -15,6 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <linux/filter.h>
 #include <linux/genetlink.h>
 #include <netlink/genl/ctrl.h>
 #include <netlink/genl/genl.h>
@@ -428,9 +430,39 @@ int ipc_join(struct ipc *ipc, const char *name, struct nl_sock **socket)
 	return 0;
 }
 
-int ipc_learned_join(struct ipc *ipc)
+/*
+ * Have the kernel drop the LEARNED multicasts of other groups, so that they wake nobody.  The name
+ * is their first attribute, padded with zeros.  A socket filter loads words in network byte order.
+ * Without the filter, the socket only gets more messages than it needs.
+ */
+static void ignore_other_groups(int fd, const char *group)
 {
-	return ipc_join(ipc, PAXOS_MCGRP_LEARNED_NAME, &ipc->learned);
+	enum { NAME_AT = NLMSG_HDRLEN + GENL_HDRLEN + NLA_HDRLEN };
+	uint32_t name[NLA_ALIGN(PAXOS_NAME_MAX + 1) / sizeof(uint32_t)] = { 0 };
+	struct sock_filter code[2 * sizeof(name) / sizeof(*name) + 2], *at = code;
+	size_t words = strlen(group) / sizeof(*name) + 1;
+	struct sock_fprog program = { .len = 2 * words + 2, .filter = code };
+
+	if (strlen(group) > PAXOS_NAME_MAX)
+		return;
+	memcpy(name, group, strlen(group));
+	for (size_t i = 0; i < words; i++) {
+		*at++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, NAME_AT + 4 * i);
+		*at++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ntohl(name[i]), 0,
+						     2 * (words - i) - 1);
+	}
+	*at++ = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, UINT32_MAX);
+	*at = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0);
+	setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
+}
+
+int ipc_learned_join(struct ipc *ipc, const char *group)
+{
+	int error = ipc_join(ipc, PAXOS_MCGRP_LEARNED_NAME, &ipc->learned);
+
+	if (!error)
+		ignore_other_groups(ipc_learned_fd(ipc), group);
+	return error;
 }
 
 int ipc_learned_fd(struct ipc *ipc)

@@ -460,9 +460,9 @@ int ipc_events_join(struct ipc *ipc);
 /* Reads what has come, waiting for at most @timeout_ms; -ENOBUFS: some were lost. */
 int ipc_events_read(struct ipc *ipc, const struct ipc_listener *listener, int timeout_ms);
 
-/* Multicasts about newly delivered slots come by a socket of their own. */
-int ipc_learned_join(struct ipc *ipc);
-/* Waits for news of any group, or @timeout_ms; lost news count as news. */
+/* Multicasts about newly delivered slots of @group come by a socket of their own. */
+int ipc_learned_join(struct ipc *ipc, const char *group);
+/* Waits for news of that group, or @timeout_ms; lost news count as news. */
 int ipc_learned_wait(struct ipc *ipc, int timeout_ms);
 /* For who waits for other things as well. */
 int ipc_learned_fd(struct ipc *ipc);

@@ -45,9 +45,10 @@ int ipc_exit_status(int error)
 	return error == -ESTALE || error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED;
 }
 
-int ipc_learned_join(struct ipc *ipc)
+int ipc_learned_join(struct ipc *ipc, const char *group)
 {
 	(void)ipc;
+	(void)group;
 	return 0;
 }
 

@@ -317,7 +317,7 @@ static int pull(struct learn *learn, bool *again)
 static int start_following(struct learn *learn)
 {
 	struct ipc_status status;
-	int error = ipc_learned_join(learn->ipc);
+	int error = ipc_learned_join(learn->ipc, learn->group);
 
 	if (!error)
 		error = ipc_status(learn->ipc, learn->group, &status);
