@@ -205,9 +205,10 @@ struct paxos_source {
 	u16 node;			/* that follower's id; 0: there is none */
 	u8 member;			/* its index, unless it has been removed since */
 	u8 turn;			/* how many followers were skipped as too slow */
-	u32 shunned;			/* the followers that recently did not answer */
+	u32 shunned;			/* the followers that recently lagged or did not answer */
 	u64 shunned_us;			/* when the last of them was added */
 	u64 lag, lag_us;		/* the slots that this node lacked, and when */
+	u64 expected, expected_us;	/* the leader's commit index, and when it was noted */
 	u64 leader_us;			/* the last tick with a link to a leader */
 	u64 ballot, ballot_us;		/* that leader's ballot, and the first such tick with it */
 };

@@ -16,7 +16,7 @@
 
 /* In election timeouts: */
 #define KEEP_TIMEOUTS	2u	/* a source is kept without a leader, to spare the next one */
-#define SHUN_TIMEOUTS	5u	/* a source that did not answer is avoided */
+#define SHUN_TIMEOUTS	5u	/* a source that lagged or did not answer is avoided */
 #define LAG_TIMEOUTS	5u	/* between two measurements of this node's lag */
 
 static bool has_passed(const struct paxos_replica *r, u64 since_us, u32 timeouts)
@@ -63,15 +63,32 @@ static int pick_follower(const struct paxos_replica *r)
 }
 
 /*
- * Avoid a source that leaves requests or slots overdue.  If it is merely too slow, try the next
- * follower, but not the leader, whose link the voters need.
+ * Does member @source lack over a window of the slots that were chosen an election timeout ago?
+ * Its reports and the leader's are too far apart in time to compare the newest ones.
+ */
+static bool source_lags(struct paxos_replica *r, unsigned int source)
+{
+	struct paxos_source *s = &r->source;
+	u64 expected = s->expected;
+
+	if (!has_passed(r, s->expected_us, 1))
+		return false;
+	s->expected = r->learner.heard_commit;
+	s->expected_us = r->now_us;
+	return r->peer[source].commit + PAXOS_WINDOW < expected;
+}
+
+/*
+ * Avoid a source that lags, or leaves requests or slots overdue.  If it merely sends too slowly,
+ * try the next follower, but not the leader, whose link the voters need.
  */
 static void judge_source(struct paxos_replica *r, unsigned int source)
 {
 	u64 lag = r->learner.heard_commit - port_min(r->learner.heard_commit, r->commit);
 	struct paxos_source *s = &r->source;
 
-	if (paxos_detour_overdue(r, source) && !paxos_paths_receiving(&r->paths, source)) {
+	if (source_lags(r, source) ||
+	    (paxos_detour_overdue(r, source) && !paxos_paths_receiving(&r->paths, source))) {
 		s->shunned |= paxos_bit(source);
 		s->shunned_us = r->now_us;
 		paxos_pending_retry_all(r);

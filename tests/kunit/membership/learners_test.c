@@ -210,7 +210,7 @@ static void a_learner_that_reaches_no_follower_uses_the_leader(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, holders(lab, "x") & holders(lab, "y"), ALL);
 }
 
-/* D falls further and further behind, but it keeps making progress, so nothing is overdue. */
+/* D falls further and further behind B, but it keeps making progress, so nothing is overdue. */
 static void a_source_that_is_too_slow_is_replaced(struct kunit *test)
 {
 	struct lab *lab = group(test, 3);
@@ -219,6 +219,7 @@ static void a_source_that_is_too_slow_is_replaced(struct kunit *test)
 
 	for (ms = 0; ms < 11 * timeout_ms(lab) && d->source.node == lab->node[B].id; ms += 50) {
 		d->learner.heard_commit += 10;
+		peer_of(lab, D, B)->commit += 10;
 		d->moved_us = lab->now_us;
 		pass(lab, 50);
 	}
@@ -301,6 +302,46 @@ static void a_learner_with_a_source_is_promoted_under_load(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL & ~paxos_bit(B));
 }
 
+/* B misses a burst, and then gets one slot per 50 ms.  Its learners are never left waiting. */
+static void let_b_lag(struct lab *lab)
+{
+	struct paxos_replica *b = replica(lab, B);
+	struct paxos_message learn = { .type = PAXOS_LEARN, .number = 1 };
+	u32 ms;
+
+	lab->cut[A] = paxos_bit(B);
+	burst(lab);
+	lab->cut[A] = 0;
+	for (ms = 0; ms < 3 * timeout_ms(lab); ms += 50) {
+		b->fetch = (struct paxos_fetch) { .through = ~0ull, .peer = b->self };
+		learn.slot = b->commit + 1;
+		lab_say(lab, B, A, &learn, NULL, 0);
+		lab_settle(lab);
+		pass(lab, 50);
+	}
+	KUNIT_ASSERT_LT(lab->test, b->commit + PAXOS_WINDOW, replica(lab, A)->commit);
+}
+
+static void a_source_that_lags_is_replaced(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	let_b_lag(lab);
+	KUNIT_EXPECT_EQ(test, replica(lab, D)->commit, replica(lab, A)->commit);
+	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[C].id);
+}
+
+static void the_leader_replaces_the_only_source_if_that_lags(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	paxos_replica_set_never_leads(replica(lab, C), true);
+	pass(lab, timeout_ms(lab));
+	let_b_lag(lab);
+	KUNIT_EXPECT_EQ(test, replica(lab, D)->commit, replica(lab, A)->commit);
+	KUNIT_EXPECT_EQ(test, propose(lab, "x") & LEARNERS, LEARNERS);
+}
+
 static struct kunit_case source_cases[] = {
 	KUNIT_CASE(two_learners_get_the_leaders_accepts),
 	KUNIT_CASE(the_followers_share_three_learners),
@@ -315,6 +356,8 @@ static struct kunit_case source_cases[] = {
 	KUNIT_CASE(a_new_leader_passes_its_learners_on),
 	KUNIT_CASE(a_late_heartbeat_of_the_old_leader_is_ignored),
 	KUNIT_CASE(a_learner_with_a_source_is_promoted_under_load),
+	KUNIT_CASE(a_source_that_lags_is_replaced),
+	KUNIT_CASE(the_leader_replaces_the_only_source_if_that_lags),
 	{}
 };
 
