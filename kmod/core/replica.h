@@ -107,7 +107,7 @@ struct paxos_peer_view {
 	bool accepted;			/* it is known to have accepted slot paxos_view.open */
 	bool one_way;			/* it reports that it receives nothing from this node */
 	bool heard;			/* it was heard from, so @heard_us is valid */
-	u64 silent_us;			/* time since it was last heard from */
+	u64 silent_us;			/* since it was heard from; if quiet, by the leader */
 	u32 rtt_us;			/* round-trip time; 0: not measured */
 	u32 window;			/* congestion window in bytes; 0: no window to this peer */
 	u32 loss_ppm;			/* recent loss rate of datagrams to it; valid if @window */

@@ -96,7 +96,7 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.accepted = open && open->votes & paxos_bit(i),
 		.one_way = peer->one_way,
 		.heard = peer->heard_us != 0,
-		.silent_us = peer->heard_us ? r->now_us - peer->heard_us : 0,
+		.silent_us = peer->heard_us ? paxos_quiet_silent_us(r, i) : 0,
 		.rtt_us = peer->rtt_us,
 		.used = i == r->self ? r->space.used : peer->used,
 		.full = i == r->self ? r->space.full : peer->full,

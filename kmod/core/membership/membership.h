@@ -108,6 +108,7 @@ void paxos_hello_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* quiet.c */
 u64 paxos_quiet_interval_us(const struct paxos_replica *r);
+u64 paxos_quiet_silent_us(const struct paxos_replica *r, unsigned int member);
 u32 paxos_quiet_heard(const struct paxos_replica *r);
 void paxos_quiet_tick(struct paxos_replica *r, u32 checksum);
 void paxos_quiet_on_hello(struct paxos_replica *r, u8 from);

@@ -24,10 +24,23 @@ u64 paxos_quiet_interval_us(const struct paxos_replica *r)
 	return QUIET_TIMEOUTS * paxos_election_us(r);
 }
 
-/* Was @when_us at most two intervals of the periodic HELLOs ago? */
+/* Two intervals of the periodic HELLOs. */
+static u64 recent_us(const struct paxos_replica *r)
+{
+	return paxos_election_us(r) / 2;
+}
+
 static bool is_recent(const struct paxos_replica *r, u64 when_us)
 {
-	return r->drained_us <= when_us + paxos_election_us(r) / 2;
+	return r->drained_us <= when_us + recent_us(r);
+}
+
+/* The time since @member was heard: by this node or, at the most, by a leader that vouched. */
+u64 paxos_quiet_silent_us(const struct paxos_replica *r, unsigned int member)
+{
+	const struct paxos_peer *peer = &r->peer[member];
+
+	return port_min(r->now_us - peer->heard_us, r->now_us - peer->vouched_us + recent_us(r));
 }
 
 /* As leader: the members that it vouches for, by their positions in the newest configuration. */

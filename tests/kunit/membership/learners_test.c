@@ -448,6 +448,31 @@ static void a_failed_quiet_peer_is_noticed(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, peer_of(lab, D, F)->quiet, PAXOS_QUIET_AGREED);
 }
 
+static u64 silent_us(struct lab *lab, u8 node, u8 other)
+{
+	int member = paxos_replica_member(replica(lab, node), lab->node[other].id);
+
+	return lab_view(lab, node)->peer[member].silent_us;
+}
+
+/* "paxosctl wait safe-to-stop" needs a sign of life from each voter after the command began. */
+static void a_quiet_peer_counts_as_heard_only_while_it_runs(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u32 ms;
+
+	for (ms = 0; ms < 3 * timeout_ms(lab); ms += 50) {
+		pass(lab, 50);
+		KUNIT_ASSERT_LT(test, silent_us(lab, D, C), timeout_ms(lab) * 1000ull);
+	}
+	KUNIT_ASSERT_EQ(test, peer_of(lab, D, C)->quiet, PAXOS_QUIET_AGREED);
+	lab_power_cut(lab, C);
+	for (ms = 0; ms < 2 * timeout_ms(lab); ms += STEP_MS) {
+		KUNIT_ASSERT_TRUE(test, silent_us(lab, D, C) >= ms * 1000ull);
+		pass(lab, STEP_MS);
+	}
+}
+
 static void a_failed_link_between_quiet_peers_is_noticed(struct kunit *test)
 {
 	struct lab *lab = group(test, 3);
@@ -539,6 +564,7 @@ static struct kunit_case quiet_cases[] = {
 	KUNIT_CASE(a_change_is_reported_although_hellos_are_lost),
 	KUNIT_CASE(a_burst_does_not_make_a_quiet_peer_look_behind),
 	KUNIT_CASE(a_failed_quiet_peer_is_noticed),
+	KUNIT_CASE(a_quiet_peer_counts_as_heard_only_while_it_runs),
 	KUNIT_CASE(a_failed_link_between_quiet_peers_is_noticed),
 	KUNIT_CASE(quiet_peers_stay_in_contact_when_the_leader_fails),
 	KUNIT_CASE(a_copy_does_not_displace_a_quiet_original),
