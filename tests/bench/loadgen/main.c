@@ -62,6 +62,7 @@ static struct options options = { .depth = 1, .windows = 1, .length = 60000 * MS
 static struct connection connection = {
 	.address = "127.0.0.1", .port = 2379, .group = "kv", .size = 64,
 };
+
 static struct window windows[1 + WINDOWS_MAX], *window = windows;	/* the first: warm-up */
 static uint64_t sent_at[REQUESTS_MAX], latencies[REQUESTS_MAX];
 static uint64_t last_request, last_reply, next_report = UINT64_MAX;
