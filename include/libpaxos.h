@@ -23,7 +23,7 @@ extern "C" {
 
 #define PAXOS_SAVE_LATER	1		/* returned by a callback: paxos_saved() follows */
 
-#define PAXOS_TRUST_STORAGE	1		/* a flag: serve without comparing digests first */
+#define PAXOS_VERIFY_STORAGE	1		/* a flag: compare digests before serving */
 
 struct paxos;
 
@@ -69,8 +69,8 @@ struct paxos_options {
 	/*
 	 * Optional.  Stores a hash of the current state in *@digest, which must be equal on hosts
 	 * whose states are equal.  Returns 0 or a negative errno.  "paxosctl compare" calls for it.
-	 * With sync(), the hosts are also compared before this one serves a state that it has found
-	 * in its storage or has restored.
+	 * With PAXOS_VERIFY_STORAGE and sync(), the hosts are also compared before this one serves
+	 * a state that it has found in its storage or has restored.
 	 */
 	int (*digest)(void *user, uint64_t *digest);
 
@@ -85,7 +85,7 @@ struct paxos_options {
 	/* Instead of restore(): may read, change or rename @path, or return PAXOS_SAVE_LATER. */
 	int (*restore_path)(void *user, const char *path);
 
-	uint64_t flags;		/* 0 or PAXOS_TRUST_STORAGE */
+	uint64_t flags;		/* 0 or PAXOS_VERIFY_STORAGE */
 };
 
 struct paxos_info {

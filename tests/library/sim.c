@@ -775,6 +775,7 @@ static void simulate(uint64_t seed)
 		host->storage.clears = host->storage.enabled && seed % 2;
 		host->storage.paths = seed % 3 == 0 && chance(500);
 		host->digests = seed % 3 == 0 && seed % 4;
+		host->flags = host->digests && host->storage.enabled ? PAXOS_VERIFY_STORAGE : 0;
 	}
 	run_with_faults(between(5 * SECOND, 30 * SECOND));
 	if (chance(250)) {

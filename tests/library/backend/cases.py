@@ -290,7 +290,7 @@ def a_released_class_may_use_the_name_digest():
 
 
 @case
-def a_storage_that_differs_is_refused_unless_it_is_trusted():
+def a_storage_that_differs_is_refused_if_it_is_verified():
     class Stored(paxos.DiskStateMachine):
         count = 0
 
@@ -310,9 +310,10 @@ def a_storage_that_differs_is_refused_unless_it_is_trusted():
             two.submit(b"a")
         one.read()
         machine.count = 0
-        with replica(group, 2, machine) as two, raises(paxos.Refused, "storage differs"):
-            two.read()
-        with replica(group, 2, machine, trust_storage=True) as two:
+        with replica(group, 2, machine, verify_storage=True) as two:
+            with raises(paxos.Refused, "storage differs"):
+                two.read()
+        with replica(group, 2, machine) as two:
             two.read()
 
 

@@ -13,6 +13,7 @@ static void start_servers(unsigned int hosts, bool stored)
 	for (struct host *host = world.host; host < world.host + hosts; host++) {
 		host->storage.enabled = stored;
 		host->digests = true;
+		host->flags = stored ? PAXOS_VERIFY_STORAGE : 0;
 		start(host);
 	}
 	expect(finish(host_submit(a, 100)), 0);
@@ -174,6 +175,7 @@ CASE(verify_does_not_depend_on_another_host)
 
 	b->stalled_us = 0;
 	b->digests = false;
+	b->flags = 0;
 	start(b);
 	host_close(a);
 	begun_us = time_us;
@@ -194,16 +196,20 @@ CASE(verify_lets_a_peer_fetch_the_snapshot_that_a_quorum_needs)
 	catch_up(a);
 }
 
-CASE(verify_can_be_turned_off)
+/* A digest may be slow, or change in an upgrade. */
+CASE(verify_calls_no_digest_for_a_program_that_did_not_ask)
 {
 	start_servers(2, true);
-	b->flags = PAXOS_TRUST_STORAGE;
+	b->flags = 0;
 	restart_damaged(b);
 	catch_up(b);
 	expect(a->digested + b->digested, 0);
 	host_close(b);
 	b->flags = 2;
 	expect(host_open(b), -E2BIG);
+	b->flags = PAXOS_VERIFY_STORAGE;
+	b->digests = false;
+	expect(host_open(b), -EINVAL);
 }
 
 CASE(verify_a_difference_stays_reported_after_a_restart)

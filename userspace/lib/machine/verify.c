@@ -4,7 +4,9 @@
  *
  * No checksum covers an application's own storage, and its position does not prove that the rest
  * belongs to it.  After a start or a restore, such a state is therefore compared before it is
- * served, and the handle fails if it differs.  Without another host to ask, it is trusted.
+ * served, and the handle fails if it differs.  Without another host to ask, it is trusted.  The
+ * program has to ask for this, because every host pauses for a digest, and digests may be slow or
+ * depend on the program's version.
  *
  * Nothing is repaired automatically, because a digest does not tell which state is right.
  */
@@ -212,7 +214,7 @@ static void judge(struct paxos *paxos, const struct tally *tally, bool refuse)
 
 static bool checks_storage(const struct paxos *paxos)
 {
-	return paxos->options.sync && !(paxos->options.flags & PAXOS_TRUST_STORAGE);
+	return paxos->options.flags & PAXOS_VERIFY_STORAGE;
 }
 
 static void conclude(struct paxos *paxos)

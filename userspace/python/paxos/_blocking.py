@@ -71,13 +71,13 @@ class Replica(_Client, Generic[Result]):
     Requests raise Refused, UnknownOutcome or Stopped. If one is interrupted, for example by Ctrl-C,
     its outcome is unknown and the replica remains usable.
 
-    A DiskStateMachine that has digest() is compared with the other hosts before it is served,
-    unless `trust_storage` is set.
+    With `verify_storage`, a DiskStateMachine is compared with the other hosts by its digest()
+    before it is served.
     """
 
     def __init__(self, group: str, machine: StateMachine[Result], directory: Path | None = None,
-                 *, timeout: float = 10, trust_storage: bool = False) -> None:
-        super().__init__(Handle(group, checked(machine), directory, timeout, trust_storage))
+                 *, timeout: float = 10, verify_storage: bool = False) -> None:
+        super().__init__(Handle(group, checked(machine), directory, timeout, verify_storage))
 
     def submit(self, value: Bytes) -> Result:
         """Apply the value once on every host, and return what apply() returned here."""

@@ -10,7 +10,7 @@ from ctypes import (CFUNCTYPE, POINTER, c_bool, c_char, c_char_p, c_int, c_size_
 from ._types import Error
 
 SAVE_LATER = 1
-TRUST_STORAGE = 1
+VERIFY_STORAGE = 1
 
 Apply = CFUNCTYPE(None, c_void_p, c_void_p, c_size_t, c_void_p)
 Transfer = CFUNCTYPE(c_int, c_void_p, c_int)
