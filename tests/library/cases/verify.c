@@ -96,6 +96,21 @@ CASE(verify_a_refusal_outlasts_restarts_until_it_is_overruled)
 	start(b);
 }
 
+/* A service manager keeps restarting the program that was refused. */
+CASE(verify_a_refused_host_does_not_stop_the_other)
+{
+	start_servers(2, true);
+	write_bytes_through(a, CAPACITY);
+	restart_damaged(b);
+	await(b->error);
+	host_close(a);
+	restart_damaged(b);
+	expect(host_open(a), 0);
+	await(b->error && (a->error || host_info(a).ready));
+	require(b->error == -EILSEQ && !a->error && reason_has(a, "differed"));
+	expect(finish(host_submit(a, 100)), 0);
+}
+
 CASE(verify_a_repaired_storage_is_served_again)
 {
 	start_servers(2, true);

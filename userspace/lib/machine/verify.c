@@ -25,12 +25,14 @@
 #define RECORD_BYTES (RECORD_SUMMED + 8)
 #define FLAG_OUTVOTED 1
 #define FLAG_REFUSED 2
+#define REFUSED_BEFORE ", and was refused before"	/* peers look for this in a report */
 #define ANSWER_US 10000000	/* for the peers, beyond twice the time of the own digest */
 
 /* The other hosts' part in the last comparison. */
 struct tally {
 	unsigned int same, against;
 	uint16_t rival;
+	bool discredited;	/* a host that differs was refused at an earlier start */
 	unsigned int witnesses;	/* programs that could answer a marker */
 	unsigned int awaited;	/* of those, the ones that may still answer */
 };
@@ -55,16 +57,27 @@ static void store_record(struct paxos *paxos)
 			     strerror(-error));
 }
 
+static const char *history(const struct verify *verify)
+{
+	return verify->refused_before ? REFUSED_BEFORE : "";
+}
+
 static void set_verdict(struct verify *verify, uint16_t rival, bool outvoted, bool refused)
 {
 	verify->last.rival = rival;
 	verify->last.outvoted = outvoted;
 	verify->last.refused = refused;
+	verify->refused_before &= refused;
 	verify->warning[0] = '\0';
 	if (rival)
 		snprintf(verify->warning, sizeof(verify->warning),
-			 "its state differed from that of node %u: correct that, and run paxosctl compare",
-			 rival);
+			 "its state differed from that of node %u%s: correct that, and run paxosctl compare",
+			 rival, history(verify));
+}
+
+static bool checks_storage(const struct paxos *paxos)
+{
+	return paxos->options.flags & PAXOS_VERIFY_STORAGE;
 }
 
 /* A record that is damaged or belongs to another history is ignored. */
@@ -87,6 +100,7 @@ static void load_record(struct paxos *paxos)
 		return;
 	if (last.slot > paxos->verify.last.slot)
 		paxos->verify.last = last;
+	paxos->verify.refused_before = checks_storage(paxos);
 	set_verdict(&paxos->verify, rival, flags & FLAG_OUTVOTED, flags & FLAG_REFUSED);
 }
 
@@ -180,6 +194,7 @@ static struct tally count(const struct paxos *paxos)
 		} else if (answered) {
 			tally.against++;
 			tally.rival = at->node;
+			tally.discredited |= !!strstr(report->error, REFUSED_BEFORE);
 		}
 		if (is_witness(at)) {
 			tally.witnesses++;
@@ -212,11 +227,6 @@ static void judge(struct paxos *paxos, const struct tally *tally, bool refuse)
 		store_record(paxos);
 }
 
-static bool checks_storage(const struct paxos *paxos)
-{
-	return paxos->options.flags & PAXOS_VERIFY_STORAGE;
-}
-
 static void conclude(struct paxos *paxos)
 {
 	const struct comparison *last = &paxos->verify.last;
@@ -228,8 +238,8 @@ static void conclude(struct paxos *paxos)
 	machine_report(paxos);
 	machine_fail(paxos, -EILSEQ,
 		     "the storage differs from that of node %u at slot %" PRIu64
-		     ": move the wrong one aside with its directory; if this one is right, also delete %s/"
-		     RECORD, last->rival, last->slot, paxos->directory);
+		     "%s: move the wrong one aside with its directory; if this one is right, also delete %s/"
+		     RECORD, last->rival, last->slot, history(&paxos->verify), paxos->directory);
 }
 
 static void ask(struct paxos *paxos)
@@ -276,8 +286,10 @@ static void await_answers(struct paxos *paxos)
 	if ((!passed || (digested && tally.awaited && !confirmed)) &&
 	    paxos->now_us < verify->deadline_us)
 		return;
+	/* A refused program that keeps being restarted must not stop its only peer as well. */
 	if (digested)
-		judge(paxos, &tally, checks_storage(paxos));
+		judge(paxos, &tally,
+		      checks_storage(paxos) && tally.against > tally.same + tally.discredited);
 	conclude(paxos);
 }
 

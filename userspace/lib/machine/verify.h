@@ -30,6 +30,7 @@ struct verify {
 	enum verify_phase phase;
 	struct comparison last;
 	bool foreign;		/* the state came from the storage or from a restore */
+	bool refused_before;	/* the refusal in @last is that of an earlier handle */
 	uint64_t number;	/* of the marker's proposal */
 	uint64_t slot;		/* of the marker; 0: it is not chosen yet */
 	uint64_t deadline_us;
