@@ -430,6 +430,41 @@ CASE(the_log_continues_its_own_backup)
 	expect_state(state);
 }
 
+/* The log still begins with the import of an older backup, which no host has any more. */
+static void import_over_an_import(bool waiting)
+{
+	char path[2 * PATH_BYTES];
+	struct state state;
+	int fd;
+
+	open_all();
+	submit(a, 100);
+	fd = back_up_log();
+	new_group();
+	expect(import(a, fd), 0);
+	submit(a, 100);
+	expect(outcome(a, paxos_snapshot(enter(a), NULL)), 0);
+	snprintf(path, sizeof(path), "%s/snapshot", a->process.disk.path);
+	fd = back_up(open(path, O_RDONLY));
+	submit(a, 100);
+	state = program_of(a)->state;
+	expect_state(state);
+	lose_directories();
+	world_run(waiting ? SECOND : 0);
+	expect(import(b, fd), 0);
+	expect_state(state);
+}
+
+CASE(a_later_backup_supersedes_the_import_that_a_host_awaits)
+{
+	import_over_an_import(true);
+}
+
+CASE(a_later_backup_supersedes_the_import_that_a_host_has_yet_to_read)
+{
+	import_over_an_import(false);
+}
+
 CASE(a_backup_replaces_a_state_that_the_log_does_not_continue)
 {
 	int fd = back_up_and_trim(1);

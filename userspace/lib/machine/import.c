@@ -175,6 +175,23 @@ static int stage(struct backup_writer *writer)
 	return result ?: writer->torn ? -EBADMSG : backup_finish(writer);
 }
 
+static bool is_of_this_log(const struct paxos *paxos)
+{
+	const struct snap_header *staged = &paxos->import.staged;
+
+	return history_match(&paxos->view.status.lineage, staged->log, staged->slot) ==
+	       HISTORY_SAME;
+}
+
+/* True if the staged backup includes the one that this host is still waiting for. */
+static bool supersedes(const struct paxos *paxos)
+{
+	const struct import *import = &paxos->import;
+
+	return import->awaited_slot > paxos->store.current.header.slot &&
+	       import->staged.slot >= import->awaited_slot && is_of_this_log(paxos);
+}
+
 static int keep_copy(struct paxos *paxos)
 {
 	struct import *import = &paxos->import;
@@ -183,7 +200,8 @@ static int keep_copy(struct paxos *paxos)
 
 	import->staged = copy->header;
 	import->backup = identify(&copy->header);
-	if (import->awaited_slot && !same_backup(&import->backup, &import->awaited))
+	if (import->awaited_slot && !same_backup(&import->backup, &import->awaited) &&
+	    !supersedes(paxos))
 		return -ENOTEMPTY;
 	error = store_rename(&paxos->store, copy, STORE_STAGING, STORE_IMPORT);
 	if (error)
@@ -197,6 +215,26 @@ static int keep_copy(struct paxos *paxos)
 	return 0;
 }
 
+static void offer(struct paxos *paxos, uint64_t slot)
+{
+	struct import *import = &paxos->import;
+	char why[MACHINE_TEXT_MAX];
+
+	if (import->staged.slot >= slot) {
+		import->phase = IMPORT_CHOSEN;
+		import->awaited_slot = import->staged.slot;
+		import->awaited = import->backup;
+		import->continued = true;
+		return;
+	}
+	snprintf(why, sizeof(why),
+		 "the backup ends at slot %" PRIu64 ", but this host needs slot %" PRIu64
+		 ": import a later one, or extend it with paxosctl backup on a host that has the slots in between",
+		 import->staged.slot, slot);
+	unlinkat(paxos->store.directory, STORE_IMPORT, 0);
+	import_end(paxos, -ESTALE, why);
+}
+
 static void announce(struct paxos *paxos)
 {
 	struct import *import = &paxos->import;
@@ -204,6 +242,8 @@ static void announce(struct paxos *paxos)
 
 	if (import->awaited_slot && same_backup(&import->backup, &import->awaited)) {
 		import->phase = IMPORT_CHOSEN;
+	} else if (supersedes(paxos)) {
+		offer(paxos, import->awaited_slot);
 	} else if (import->awaited_slot || has_state(paxos)) {
 		import_end(paxos, -ENOTEMPTY, NOT_EMPTY);
 	} else if (paxos->recovery.running) {
@@ -255,14 +295,6 @@ void import_step(struct paxos *paxos)
 	}
 }
 
-static bool is_of_this_log(const struct paxos *paxos)
-{
-	const struct snap_header *staged = &paxos->import.staged;
-
-	return history_match(&paxos->view.status.lineage, staged->log, staged->slot) ==
-	       HISTORY_SAME;
-}
-
 void import_expire(struct paxos *paxos, const char *why)
 {
 	struct import *import = &paxos->import;
@@ -276,26 +308,6 @@ void import_expire(struct paxos *paxos, const char *why)
 			   "this host needs a snapshot, but the backup does not name the group's log: if no host has the state, import it into a new group, which loses all later values");
 	else if (import->phase == IMPORT_STAGED)
 		import_end(paxos, -EHOSTUNREACH, why);
-}
-
-static void offer(struct paxos *paxos, uint64_t slot)
-{
-	struct import *import = &paxos->import;
-	char why[MACHINE_TEXT_MAX];
-
-	if (import->staged.slot >= slot) {
-		import->phase = IMPORT_CHOSEN;
-		import->awaited_slot = import->staged.slot;
-		import->awaited = import->backup;
-		import->continued = true;
-		return;
-	}
-	snprintf(why, sizeof(why),
-		 "the backup ends at slot %" PRIu64 ", but this host needs slot %" PRIu64
-		 ": import a later one, or extend it with paxosctl backup on a host that has the slots in between",
-		 import->staged.slot, slot);
-	unlinkat(paxos->store.directory, STORE_IMPORT, 0);
-	import_end(paxos, -ESTALE, why);
 }
 
 bool import_supplies(struct paxos *paxos, uint64_t slot)
@@ -339,6 +351,8 @@ bool import_apply(struct paxos *paxos, uint64_t slot, struct batch *batch)
 	if (import->phase == IMPORT_PROPOSED && same_backup(&backup, &import->backup)) {
 		import->phase = IMPORT_CHOSEN;
 		machine_progress(paxos);
+	} else if (import->phase == IMPORT_PROPOSED && supersedes(paxos)) {
+		offer(paxos, slot);
 	} else if (import->phase == IMPORT_PROPOSED) {
 		import_end(paxos, -ENOTEMPTY, NOT_EMPTY);
 	}
