@@ -523,3 +523,22 @@ CASE(a_slow_restore_of_a_state_on_disk_happens_once)
 {
 	restore_slowly(true);
 }
+
+CASE(a_restore_that_never_ends_does_not_fill_the_other_hosts)
+{
+	world.audit = 0;
+	start_all();
+	make_blank(c);
+	write_bytes_through(a, 2 * CAPACITY);
+	c->storage.paths = true;
+	c->defer_save = 1000;
+	node_start(node_of(c), 0);
+	expect(host_open(c), 0);
+	await(c->storage.restoring);
+	c->storage.due_us = UINT64_MAX;
+	write_bytes_through(a, 18 * MIB);
+	require(disk_used(&a->process.disk) + disk_used(&b->process.disk) > 18 * MIB);
+	world_step(1800 * SECOND);
+	write_bytes_through(a, 2 * CAPACITY);
+	require(disk_used(&a->process.disk) + disk_used(&b->process.disk) < CAPACITY);
+}

@@ -21,6 +21,7 @@
 #define TAIL_FACTOR 4
 #define SMALL_TAIL 32		/* a tail below this fraction of the journal is not worth a save */
 #define LOOK_US 1000000		/* between checks that the files still exist */
+#define PATIENCE_US 1800000000	/* for a recovering peer, however long the tail gets */
 #define QUIET_US 60000000	/* after which a peer's request begins a new transfer */
 
 bool keeper_extensible(const struct paxos *paxos)
@@ -183,6 +184,27 @@ static bool is_tail_awaited(const struct paxos *paxos)
 	return false;
 }
 
+static bool is_tail_excessive(const struct paxos *paxos)
+{
+	const struct snap *snap = &paxos->store.current;
+
+	return snap->end.size / TAIL_FACTOR >
+	       snap_size(&snap->header) + paxos->view.status.disk_size;
+}
+
+/* A program that hangs looks like one that is restoring. */
+static bool waits_for_peer(struct paxos *paxos)
+{
+	struct keeper *keeper = &paxos->keeper;
+
+	if (!is_tail_awaited(paxos)) {
+		keeper->patience_us = 0;
+		return false;
+	}
+	keeper->patience_us = keeper->patience_us ?: paxos->now_us + PATIENCE_US;
+	return paxos->now_us < keeper->patience_us || !is_tail_excessive(paxos);
+}
+
 /* A new snapshot restarts the transfer, so later on it pays only if the tail has outgrown it. */
 static bool must_restart_transfer(const struct paxos *paxos, bool extensible)
 {
@@ -195,7 +217,7 @@ static bool must_restart_transfer(const struct paxos *paxos, bool extensible)
 		return false;
 	if (paxos->sender.needed > snap->header.slot && paxos->now_us >= paxos->keeper.quiet_us)
 		return size + paxos->view.status.disk_size / SMALL_TAIL <= full_tail_size(paxos);
-	return snap->end.size / TAIL_FACTOR > size + paxos->view.status.disk_size;
+	return is_tail_excessive(paxos);
 }
 
 static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bool extensible)
@@ -281,7 +303,7 @@ void keeper_step(struct paxos *paxos)
 	if (shorten_tail(paxos))
 		return;
 	check_files(paxos);
-	keeper->awaited = extensible && is_tail_awaited(paxos);
+	keeper->awaited = waits_for_peer(paxos) && extensible;
 	if (must_save(paxos, goal, serving, extensible))
 		save_begin(paxos);
 	if (serving)

@@ -130,6 +130,7 @@ struct keeper {
 	bool missing;		/* the snapshot was deleted, so only memory has the state */
 	uint64_t look_us;	/* when to check that next */
 	bool awaited;		/* a recovering peer may need the tail to grow */
+	uint64_t patience_us;	/* until then, without a limit on its size; 0: none does */
 	bool shortening;	/* the tail's file has entries that await their removal */
 	uint64_t quiet_us;	/* a peer's request before this time continues a transfer */
 	/* After a failure, each operation waits until its time. */
