@@ -212,7 +212,7 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
                 writer.write(b'{"error": "the request is longer than 15 MiB"}\n')
 
     database = Database(file)
-    async with paxos.aio.Replica(group, database, directory) as replica:
+    async with paxos.aio.Replica(group, database, directory, verify_storage=True) as replica:
         if backup:
             await replica.import_backup(backup)
         async with await asyncio.start_unix_server(serve, socket, limit=15 << 20):
