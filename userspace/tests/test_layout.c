@@ -40,6 +40,13 @@ static const struct layout layout = {
 	.voter = { 1, 2, 300 },
 };
 
+static uint64_t clock_us, clock_step_us;
+
+uint64_t now_us(void)
+{
+	return clock_us += clock_step_us;
+}
+
 static bool write_device(void)
 {
 	char path[] = "/tmp/paxosctl-layout-XXXXXX";
@@ -185,6 +192,38 @@ static void test_replace(void)
 	close(fd);
 }
 
+/* Does a format whose writes take a minute each print anything on standard error? */
+static bool slow_format_prints(bool json)
+{
+	FILE *disk = tmpfile(), *errors = tmpfile();
+	int saved = dup(STDERR_FILENO);
+	struct progress progress;
+	bool printed;
+
+	if (!disk || !errors || dup2(fileno(errors), STDERR_FILENO) < 0)
+		abort();
+	settings.json = json;
+	clock_step_us = 60 * 1000000;
+	progress_start(&progress, "formatting", RING_SIZE);
+	if (stamp_ring(fileno(disk), &layout, &progress))
+		abort();
+	progress_end(&progress);
+	clock_step_us = 0;
+	settings.json = false;
+	printed = lseek(STDERR_FILENO, 0, SEEK_END) > 0;
+	dup2(saved, STDERR_FILENO);
+	close(saved);
+	fclose(errors);
+	fclose(disk);
+	return printed;
+}
+
+static void test_estimate(void)
+{
+	tap_ok(slow_format_prints(false), "a slow format estimates the remaining time");
+	tap_ok(!slow_format_prints(true), "with --json, it prints no text on standard error");
+}
+
 int main(void)
 {
 	tap_ok(port_crc("123456789", 9) == 0xe3069283, "crc32c of 123456789 is RFC 3720's");
@@ -206,6 +245,7 @@ int main(void)
 	test_join();
 	test_stamps();
 	test_replace();
+	test_estimate();
 	free(device);
 	return tap_done();
 }

@@ -159,7 +159,10 @@ struct pace {
 	bool advised;
 };
 
-/* If a minute or more is left, say so once.  Without a terminal, add a line every minute. */
+/*
+ * If a minute or more is left, say so once.  Without a terminal, add a line every minute.  With
+ * --json, programs parse the lines of standard error, so there are none.
+ */
 static void report_stamped(struct progress *progress, uint64_t done, struct pace *pace)
 {
 	double took_s = (now_us() - pace->began_us) / 1e6;
@@ -171,7 +174,8 @@ static void report_stamped(struct progress *progress, uint64_t done, struct pace
 
 	if (left_min && took_s >= ESTIMATE_AFTER_S)
 		snprintf(note + length, sizeof(note) - length, ", about %u min left", left_min + 1);
-	if (left_min && took_s >= pace->next_line_s && !(pace->advised && progress->active)) {
+	if (left_min && took_s >= pace->next_line_s && !settings.json &&
+	    !(pace->advised && progress->active)) {
 		fprintf(stderr, "%s%s: %s%s\n", progress->active ? "\r\033[K" : "", progress->what,
 			note, pace->advised ? "" : "; the time grows with the journal's size");
 		pace->advised = true;
