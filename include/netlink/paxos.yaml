@@ -1711,9 +1711,8 @@ attribute-sets:
         name: used
         type: u16
         doc: >-
-          The FULLNESS that it last reported, at most 1000; a module without that
-          attribute reports thousandths of its DISK_SIZE; absent if it has not
-          been heard from
+          The journal usage that it last reported, in thousandths; absent if it
+          has not been heard from
       -
         name: full
         type: u8

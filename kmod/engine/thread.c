@@ -64,7 +64,7 @@ static void update_journal_space(struct paxos_group *group)
 	group->engine.space_trimmed = trimmed;
 	paxos_log_offer_table(group->log, paxos_replica_table(group->replica),
 			      paxos_journal_position(group->journal));
-	fx->journal_used = min(paxos_journal_fullness(group->journal), 1000u);
+	fx->journal_used = div64_u64(used * 1000, size);
 	fx->journal_free_mib = min_t(u64, (size - used) >> 20, U16_MAX);
 	fx->journal_rations = group->exclusive ? paxos_ring_rations(size, used) : 0;
 	fx->journal_scarce = paxos_journal_filling(group->journal);

@@ -32,6 +32,11 @@ unsigned int journal_percent(const struct ipc_status *status)
 	return journal_filled(status) < 100 ? journal_filled(status) : 100;
 }
 
+unsigned int journal_percent_of_size(const struct ipc_status *status)
+{
+	return status->disk_size ? status->disk_used / (status->disk_size / 100 + 1) : 0;
+}
+
 bool journal_fills(const struct ipc_status *status)
 {
 	return journal_filled(status) >= 75;

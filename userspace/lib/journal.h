@@ -16,6 +16,8 @@ unsigned int journal_fullness(const struct ipc_status *status);
 unsigned int journal_filled(const struct ipc_status *status);
 /* The same for display; 0..100. */
 unsigned int journal_percent(const struct ipc_status *status);
+/* The used bytes, as a share of the whole journal; 0..100. */
+unsigned int journal_percent_of_size(const struct ipc_status *status);
 /* Three quarters of what new values may take are used: worth a word. */
 bool journal_fills(const struct ipc_status *status);
 /* It takes no new values. */

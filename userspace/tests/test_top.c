@@ -80,8 +80,7 @@ static struct ipc_status status_of(const char *name)
 		.node = 1, .role = PAXOS_ROLE_LEADER, .state = PAXOS_STATE_OK, .leader = 1,
 		.ballot = 14 << 16 | 1, .voters = 3, .voters_up = 2, .chosen = 90413,
 		.durable = 90412, .delivered = 90413, .first = 80000, .incarnation = 3,
-		.disk_size = 64 << 20, .disk_used = 16 << 20, .fullness_known = true,
-		.fullness = 249, .mode = PAXOS_MODE_MULTI, .peers = 3,
+		.disk_size = 64 << 20, .disk_used = 16 << 20, .mode = PAXOS_MODE_MULTI, .peers = 3,
 		.peer = {
 			{ .node = 2, .voter = true, .health = PAXOS_HEALTH_OK, .rtt_us = 210,
 			  .chosen = 90413, .heard = true },
@@ -210,7 +209,7 @@ static void test_screen(void)
 	      "latency of proposals");
 	shows("write                                     ########  0.101 ms  p99 <= 0.128 ms\n",
 	      "and of the journal");
-	shows("journal  [#########..............................]  24% of 64 MiB\n", "journal fill");
+	shows("journal  [##########.............................]  24% of 64 MiB\n", "journal fill");
 	shows("   ID ADDRESS        ROLE      HEALTH            RTT      CHOSEN   BEHIND\n"
 	      "    1 10.0.0.1:7400  leader    ok               here       90413        -\n"
 	      "    2 10.0.0.2:7400  follower  ok           0.210 ms       90413        0\n"

@@ -110,7 +110,7 @@ static void ask_room(struct lab *lab, u8 which)
 
 	paxos_log_offer_table(disks[which].log, paxos_replica_table(lab->node[which].replica),
 			      paxos_journal_position(journal));
-	fx->journal_used = min(paxos_journal_fullness(journal), 1000u);
+	fx->journal_used = paxos_journal_used(journal) * 1000 / paxos_journal_size(journal);
 	fx->journal_filling = paxos_journal_filling(journal);
 	fx->journal_full = paxos_journal_full(journal);
 	fx->journal_low = paxos_journal_low(journal);

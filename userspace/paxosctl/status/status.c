@@ -357,7 +357,7 @@ static void print_header(const struct ipc_status *status)
 
 static void disk_cell(struct table *table, const struct ipc_status *status)
 {
-	unsigned int percent = journal_percent(status);
+	unsigned int percent = journal_percent_of_size(status);
 
 	table_cell(table, percent >= 90 || journal_full(status) ? COLOR_BAD : COLOR_NONE,
 		   "%u%% of %" PRIu64 " MiB%s", percent, status->disk_size >> 20,

@@ -140,8 +140,8 @@ static void draw_lately(struct canvas *canvas, unsigned int row, const char *lab
 
 static void draw_journal(struct canvas *canvas, unsigned int row, const struct ipc_status *status)
 {
-	unsigned int percent = journal_percent(status), at;
-	double part = percent / 100.0;
+	unsigned int percent = journal_percent_of_size(status), at;
+	double part = status->disk_size ? (double)status->disk_used / status->disk_size : 0;
 
 	canvas_text(canvas, row, 0, COLOR_NONE, "journal");
 	at = canvas_bar(canvas, row, LABEL_COLUMNS, gauge_columns(canvas),
