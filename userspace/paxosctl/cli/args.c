@@ -51,6 +51,7 @@ const struct option_row global_options[] = {
 static const struct {
 	const char *command, *abbreviation, *option;
 } kept_abbreviations[] = {
+	{ "backup", "t", "timeout" },
 	{ "config new", "k", "key-file" },
 	{ "config new", "ke", "key-file" },
 	{ "group add", "k", "key-file" },
