@@ -41,7 +41,8 @@ lose_leader() { ip link set v1 down && writes 2 && writes 3 && [ "$(leader 2)" !
 
 election_is_quiet() {
 	local status=0
-	lead 1 && no_alarm "2 3" lose_leader || status=1
+	# The election can end just before host 1 notices its isolation, so wait for that too.
+	lead 1 && no_alarm "2 3" lose_leader && comes_true 5 is_unable 1 || status=1
 	ip link set v1 up && all_work && return $status
 }
 
