@@ -397,6 +397,7 @@ STORY = [
     (1, "backup kv /tmp/data /tmp/backup", 0, BACKED_UP),
     (1, "backup kv /tmp/data /tmp/backup --force", 2, "never replaces a file"),
     (1, "backup kv /tmp/data /tmp/data/backup", 2, "put the backup elsewhere"),
+    (1, "backup kv /tmp/data /tmp/backup.2 --through 1000000", 2, "the log ends at slot"),
     (1, "backup kv /tmp/missing /tmp/backup.2", 5, "cannot open /tmp/missing"),
     (1, "backup kv /tmp/data /tmp/missing/backup", 5, "cannot create /tmp/missing/backup"),
     (1, "backup --offline /tmp/other /tmp/backup.2", 5, "has no snapshot"),
