@@ -8,7 +8,8 @@
 # peers.sh define.  Any command that fails ends the scenario.
 cd /selftests || exit
 . ./lib.sh
-for file in paxos peers links cost failover loss slow unfit host library machine locks far disk; do
+for file in paxos peers links cost failover loss slow unfit host library machine locks far disk \
+	scale; do
 	# shellcheck disable=SC1090 # checked separately
 	. "/bench/$file.sh"
 done
