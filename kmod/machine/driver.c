@@ -67,6 +67,19 @@ static void call_done(struct paxos_request *request)
 	paxos_driver_put(machine);
 }
 
+/* Will this run of the engine wake the machine of @group by completing one of its requests? */
+bool paxos_driver_is_answered(const struct paxos_group *group)
+{
+	const struct paxos_request *request;
+
+	list_for_each_entry(request, &group->queue.done, list)
+		if (request->done == call_done &&
+		    container_of(request, struct call, request)->machine ==
+		    READ_ONCE(group->link.machine))
+			return true;
+	return false;
+}
+
 static void make_call(struct paxos_machine *machine, struct call *call)
 {
 	LIST_HEAD(requests);

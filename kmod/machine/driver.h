@@ -44,6 +44,7 @@ struct paxos_machine {
 };
 
 void paxos_driver_run(struct work_struct *work);
+bool paxos_driver_is_answered(const struct paxos_group *group);
 void paxos_driver_wake(struct paxos_machine *machine);
 void paxos_driver_put(struct paxos_machine *machine);
 void paxos_driver_detach(struct paxos_machine *machine);

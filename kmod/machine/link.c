@@ -64,6 +64,8 @@ void paxos_link_poll(struct paxos_group *group)
 {
 	u64 delivered = paxos_log_delivered(group->log);
 	struct paxos_machine_link *link = &group->link;
+	u64 collected_us = link->woken_us + COLLECT_US;
+	bool answered = false;
 
 	if (group->phase == PAXOS_PHASE_STARTING)
 		return;
@@ -71,13 +73,17 @@ void paxos_link_poll(struct paxos_group *group)
 		update_view(group);
 	} else if (delivered == link->announced) {
 		return;
-	} else if (!READ_ONCE(link->eager) && group->now_us < link->woken_us + COLLECT_US) {
-		group->engine.wake_us = min(group->engine.wake_us, link->woken_us + COLLECT_US);
-		return;
+	} else if (!READ_ONCE(link->eager)) {
+		answered = paxos_driver_is_answered(group);
+		if (!answered && group->now_us < collected_us) {
+			group->engine.wake_us = min(group->engine.wake_us, collected_us);
+			return;
+		}
 	}
 	link->announced = delivered;
 	link->woken_us = group->now_us;
-	paxos_link_wake(link);
+	if (!answered)
+		paxos_link_wake(link);
 }
 
 /* The slot through which the log's checkpoints let this node trim. */
