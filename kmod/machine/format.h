@@ -13,30 +13,34 @@
 enum sm_type {
 	SM_UPDATES = 1,		/* a batch: for each update, a 16-bit length and the bytes */
 	SM_PART,		/* SM_PART_BYTES of a checkpoint; the last part may be shorter */
+	SM_MORE_UPDATES,	/* a batch without @after, which is @id less the batch's length */
 };
+
+#pragma pack(push, 1)
 
 struct sm_header {
 	__le32 magic;
 	u8 version;		/* a machine halts at a version that it does not know */
 	u8 type;
 	__le16 index;		/* of a part; in a batch, the writer's node id */
+	__le32 name;		/* CRC-32C of paxos_machine_ops.name */
 	union {
 		/* The batch takes effect only if the writer's last one had the id @after. */
 		struct {
-			__le64 after, id;
+			__le64 id, after;
 		};
 		/* The checkpoint holds the state as of slot @base, when the log had this @cost. */
 		struct {
 			__le64 base, cost;
 		};
 	};
-	__le32 name;		/* CRC-32C of paxos_machine_ops.name */
 	/* A batch's header ends here. */
 	__le32 size, digest;	/* of the whole checkpoint; see sm_digest() */
 	__le32 writer;		/* a random number of the machine that proposed this part */
 };
 
-#define SM_BATCH_HEADER	((u32)offsetof(struct sm_header, size))
+#pragma pack(pop)
+
 #define SM_PART_BYTES	((u32)(PAXOS_VALUE_MAX - sizeof(struct sm_header)))
 
 /* The id of each node's last batch, most recent first.  A checkpoint is this and then the state. */

@@ -85,10 +85,13 @@ static int parse(const struct sm *sm, const u8 *value, u32 length, struct sm_hea
 	if (length <= skip || le32_to_cpu(header->name) != sm->name)
 		return -EINVAL;
 	length -= skip;
-	if (header->type == SM_UPDATES && header->index &&
-	    sm_updates_are_valid(value + skip, length))
-		return SM_UPDATES;
-	return header->type == SM_PART && sm_part_is_valid(header, length) ? SM_PART : -EINVAL;
+	if (header->type == SM_PART)
+		return sm_part_is_valid(header, length) ? SM_PART : -EINVAL;
+	if (header->type == SM_MORE_UPDATES)
+		header->after = cpu_to_le64(le64_to_cpu(header->id) - length);
+	else if (header->type != SM_UPDATES)
+		return -EINVAL;
+	return header->index && sm_updates_are_valid(value + skip, length) ? header->type : -EINVAL;
 }
 
 /* The same for the caller's own format, in which a checkpoint has a single part. */
@@ -121,7 +124,7 @@ static bool apply_value(struct sm *sm, const u8 *value, u32 length)
 		return sm->used || sm->restoring || !sm_fail(sm, SM_FAULT_LOG, -EMEDIUMTYPE);
 	sm->used = true;
 	skip = sm_header_size(sm, type);
-	if (type == SM_UPDATES)
+	if (type != SM_PART)
 		return sm->restoring || sm_updates_apply(sm, &header, value + skip, length - skip);
 	return sm_part_apply(sm, &header, value + skip, length - skip);
 }

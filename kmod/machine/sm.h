@@ -132,7 +132,9 @@ static inline u32 sm_header_size(const struct sm *sm, enum sm_type type)
 {
 	if (sm_is_raw(sm))
 		return 0;
-	return type == SM_PART ? sizeof(struct sm_header) : SM_BATCH_HEADER;
+	if (type == SM_MORE_UPDATES)
+		return offsetof(struct sm_header, after);
+	return type == SM_PART ? sizeof(struct sm_header) : offsetof(struct sm_header, size);
 }
 
 static inline bool sm_is_halted(const struct sm *sm)

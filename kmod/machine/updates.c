@@ -222,7 +222,9 @@ bool sm_updates_next(struct sm *sm, struct sm_request *request)
 	header.after = u->sent == u->acked ? last_id(&sm->writers, u->node) :
 					     cpu_to_le64(u->nonce + u->sent);
 	header.id = cpu_to_le64(u->nonce + end);
-	ring_read(ring, u->sent, request->value + SM_BATCH_HEADER, end - u->sent);
+	if (header.after == cpu_to_le64(u->nonce + u->sent))
+		header.type = SM_MORE_UPDATES;
+	ring_read(ring, u->sent, request->value + sm_header_size(sm, header.type), end - u->sent);
 	sm_put_entry(sm, request, &header, end - u->sent);
 	u->sent = end;
 	u->doubt = port_max(u->doubt, end);

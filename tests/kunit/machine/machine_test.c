@@ -182,15 +182,20 @@ static void entries_keep_their_bytes(struct kunit *test)
 {
 	static const char updates[] =
 		"PXSM\1\1\1\0"				/* magic, version, type, node */
-		"\0\0\0\0\0\0\0\0"			/* after */
-		"\x06\x77\x66\x55\x44\x33\x22\x11"	/* id */
 		"\x83\x92\x06\xe3"			/* name */
+		"\x06\x77\x66\x55\x44\x33\x22\x11"	/* id */
+		"\0\0\0\0\0\0\0\0"			/* after */
 		"\1\0x\1\0y";				/* two updates */
+	static const char more[] =
+		"PXSM\1\3\1\0"				/* magic, version, type, node */
+		"\x83\x92\x06\xe3"			/* name */
+		"\x09\x77\x66\x55\x44\x33\x22\x11"	/* id */
+		"\1\0z";
 	static const char part[] =
 		"PXSM\1\2\0\0"				/* magic, version, type, index */
+		"\x83\x92\x06\xe3"			/* name */
 		"\2\0\0\0\0\0\0\0"			/* base */
 		"\x46\x20\0\0\0\0\0\0"			/* cost */
-		"\x83\x92\x06\xe3"			/* name */
 		"\x37\x02\x01\0"			/* size */
 		"\xcc\x37\x7a\xd5"			/* digest */
 		"\0\x77\x66\x55"			/* writer */
@@ -205,6 +210,10 @@ static void entries_keep_their_bytes(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, memcmp(bench->log[2]->value, updates, sizeof(updates) - 1), 0);
 	KUNIT_EXPECT_EQ(test, bench->log[3]->length, 32768u);
 	KUNIT_EXPECT_EQ(test, memcmp(bench->log[3]->value, part, sizeof(part) - 1), 0);
+	choose(a, batch(a, "z"));
+	KUNIT_EXPECT_EQ(test, bench->log[6]->length, 23u);
+	KUNIT_EXPECT_EQ(test, memcmp(bench->log[6]->value, more, sizeof(more) - 1), 0);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz");
 }
 
 static void a_foreign_or_newer_log_halts(struct kunit *test)
