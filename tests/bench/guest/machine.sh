@@ -3,7 +3,9 @@
 #
 # A kernel state machine, compared with raw kernel proposals.  Every load gets a new group.
 
-set_machine() { at "$1" sh -c "echo $2 >/sys/module/paxos_bench/parameters/machine"; } # node 0|1
+set_machine() { # node 0|1|learner
+	at "$1" sh -c "echo $2 >/sys/module/paxos_bench/parameters/machine"
+}
 
 # The first load only warms up.
 kernel_load() { # case, parameter, its arguments...
@@ -15,6 +17,15 @@ proposals() { # case, RTT in us, depth, ms
 	begin 64M
 	[ "$2" = 0 ] || links "$2"
 	kernel_load "proposals, $1" load "$3" 64 "$4"
+	end
+}
+
+# A raw user that keeps a state must also apply its values in the order of the log.
+learned_proposals() { # case, way
+	begin 64M
+	set_machine "$leader" learner
+	kernel_load "proposals, learner, $1" updates "$2" 1 100
+	set_machine "$leader" 0
 	end
 }
 
@@ -35,8 +46,10 @@ updates() { # case, RTT in us, hosts with a machine, way, depth, ms
 
 scenario_machine() {
 	proposals thread 0 0 100
+	learned_proposals thread thread
 	updates thread 0 1 thread 1 100
 	proposals callback 0 1 100
+	learned_proposals callback apply
 	updates callback 0 1 apply 1 100
 	updates sync 0 1 sync 1 100
 	updates "three machines" 0 3 thread 1 100
