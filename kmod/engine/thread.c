@@ -237,6 +237,8 @@ static bool run_once(struct paxos_group *group)
 {
 	bool write, more = false;
 
+	if (READ_ONCE(group->link.submitted))
+		paxos_link_propose(group);
 	mutex_lock(&group->lock);
 	group->now_us = ktime_to_us(ktime_get());
 	group->blocked = false;

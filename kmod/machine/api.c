@@ -134,12 +134,17 @@ struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
 int paxos_machine_submit(struct paxos_machine *machine, const void *value, size_t length)
 {
 	unsigned long flags;
-	bool wake;
+	bool idle, wake;
 	int err;
 
 	spin_lock_irqsave(&machine->lock, flags);
+	idle = sm_is_idle(&machine->sm);
 	err = sm_submit(&machine->sm.shared, value, length);
 	wake = !err && !machine->running;
+	if (wake && idle && machine->engine) {
+		paxos_link_submitted(machine->engine);
+		wake = false;
+	}
 	machine->running |= wake;
 	spin_unlock_irqrestore(&machine->lock, flags);
 	if (wake)

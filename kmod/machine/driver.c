@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Runs a struct sm on a group.  One work item attaches the machine, reads the log, makes the
- * requests and reports the result.  It waits for no request, so it never depends on a peer.
+ * requests and reports the result.  It waits for no request, so it never depends on a peer.  Only
+ * an update that finds the machine idle is proposed by the engine, which saves a task switch.
  *
  * The work item and the requests may outlast paxos_machine_close(), but no longer use the caller's
  * code or data then.
@@ -97,8 +98,10 @@ static void make_call(struct paxos_machine *machine, struct call *call)
 	paxos_requests_complete(&requests);
 }
 
-static bool make_request(struct paxos_machine *machine, const struct sm_request *from)
+/* Make @machine->request.  Returns false if it has failed at once. */
+static bool make_request(struct paxos_machine *machine)
 {
+	const struct sm_request *from = &machine->request;
 	struct call *call = kzalloc(sizeof(*call), GFP_KERNEL);
 	struct paxos_buf *buf = NULL;
 
@@ -106,6 +109,7 @@ static bool make_request(struct paxos_machine *machine, const struct sm_request 
 		buf = paxos_buf_alloc(from->length, GFP_KERNEL);
 	if (!call || (from->length && !buf)) {
 		kfree(call);
+		sm_answer(&machine->sm, from->lane, -ENOMEM, 0, now_ms());
 		return false;
 	}
 	call->lane = from->lane;
@@ -139,13 +143,34 @@ static bool make_requests(struct paxos_machine *machine)
 	bool any = false;
 
 	for (; sm_next(sm, now_ms(), &machine->request); any = true)
-		if (!make_request(machine, &machine->request))
-			sm_answer(sm, machine->request.lane, -ENOMEM, 0, now_ms());
+		make_request(machine);
 	if (!machine->at.claimed && !sm_is_raw(sm) && sm->confirmed.began_ms) {
 		machine->at.claimed = make_claim(machine);
 		any = true;
 	}
 	return any;
+}
+
+/*
+ * The engine of @group proposes a batch.  It must neither wait for a callback nor run one, so it
+ * leaves the updates to the work item if the mutex is taken or anything else is needed first.
+ * One batch is enough, because a second update in the queue has woken the work item.
+ */
+void paxos_driver_propose(struct paxos_machine *machine, const struct paxos_group *group)
+{
+	struct sm *sm = &machine->sm;
+	bool made = false;
+
+	if (mutex_trylock(&machine->mutex)) {
+		spin_lock_irq(&machine->lock);
+		sm_take_updates(sm);
+		spin_unlock_irq(&machine->lock);
+		made = machine->at.group == group && sm_next_batch(sm, &machine->request) &&
+		       make_request(machine);
+		mutex_unlock(&machine->mutex);
+	}
+	if (!made)
+		paxos_driver_wake(machine);
 }
 
 static void take_answers(struct paxos_machine *machine)
@@ -176,6 +201,7 @@ void paxos_driver_detach(struct paxos_machine *machine)
 	if (!group)
 		return;
 	spin_lock_irq(&machine->lock);
+	machine->engine = NULL;
 	list_for_each_entry(call, &machine->calls, node)
 		paxos_queue_abandon(&group->queue, &call->request);
 	spin_unlock_irq(&machine->lock);
@@ -203,6 +229,9 @@ static void attach(struct paxos_machine *machine)
 	spin_lock(&group->link.lock);
 	WRITE_ONCE(group->link.machine, machine);
 	spin_unlock(&group->link.lock);
+	spin_lock_irq(&machine->lock);
+	machine->engine = group;
+	spin_unlock_irq(&machine->lock);
 	/* The group may have ended before it could wake this machine. */
 	paxos_driver_wake(machine);
 }

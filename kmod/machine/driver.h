@@ -29,9 +29,10 @@ struct paxos_machine {
 	struct work_struct work;
 	wait_queue_head_t wait;		/* for changes of @sm.shared */
 
-	spinlock_t lock;		/* IRQ-safe; protects @sm.shared and the next 3 fields */
+	spinlock_t lock;		/* IRQ-safe; protects @sm.shared and the next 4 fields */
 	struct list_head calls, answered;
 	bool running;			/* @work will look at @sm.shared again */
+	struct paxos_group *engine;	/* @at.group, for callers that cannot take the mutex */
 
 	/* Protects the rest.  It is held across the callbacks, but never across disk I/O. */
 	struct mutex mutex;
@@ -44,6 +45,7 @@ struct paxos_machine {
 };
 
 void paxos_driver_run(struct work_struct *work);
+void paxos_driver_propose(struct paxos_machine *machine, const struct paxos_group *group);
 bool paxos_driver_is_answered(const struct paxos_group *group);
 void paxos_driver_wake(struct paxos_machine *machine);
 void paxos_driver_put(struct paxos_machine *machine);

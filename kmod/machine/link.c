@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The engine's duties for a state machine: it keeps the machine's view of the group, wakes the
- * machine, and tells retain.c how far the checkpoints let it trim.  The machine has no timer.
+ * machine, proposes its update if it was idle, and tells retain.c how far the checkpoints let it
+ * trim.  The machine has no timer.
  */
 #include "../disk/journal.h"
 #include "../disk/log.h"
@@ -17,6 +18,31 @@ void paxos_link_wake(struct paxos_machine_link *link)
 	if (link->machine)
 		paxos_driver_wake(link->machine);
 	spin_unlock(&link->lock);
+}
+
+/* Make the engine call paxos_link_propose().  The caller holds the machine's spinlock. */
+void paxos_link_submitted(struct paxos_group *group)
+{
+	WRITE_ONCE(group->link.submitted, true);
+	paxos_engine_wake(group);
+}
+
+/* Called by the engine if @submitted is set. */
+void paxos_link_propose(struct paxos_group *group)
+{
+	struct paxos_machine_link *link = &group->link;
+	struct paxos_machine *machine;
+
+	WRITE_ONCE(link->submitted, false);
+	spin_lock(&link->lock);
+	machine = link->machine;
+	if (machine)
+		kref_get(&machine->refs);
+	spin_unlock(&link->lock);
+	if (!machine)
+		return;
+	paxos_driver_propose(machine, group);
+	paxos_driver_put(machine);
 }
 
 static void view_peer(const struct paxos_group *group, struct sm_member *member)

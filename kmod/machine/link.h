@@ -20,6 +20,7 @@ struct paxos_machine_link {
 	/* Written by the machine, and read by the engine without a lock. */
 	bool works;			/* it follows this log */
 	bool eager;			/* it waits for the next slot */
+	bool submitted;			/* it has an update for the engine, which clears this */
 	u64 trim;			/* see sm_trim_point() */
 
 	/* Under the engine lock. */
@@ -33,6 +34,9 @@ void paxos_link_poll(struct paxos_group *group);
 u64 paxos_link_trim_point(struct paxos_group *group);
 u64 paxos_link_skip_point(struct paxos_group *group);
 
+/* Without the engine lock. */
+void paxos_link_submitted(struct paxos_group *group);
+void paxos_link_propose(struct paxos_group *group);
 void paxos_link_wake(struct paxos_machine_link *link);
 
 /* api.c */

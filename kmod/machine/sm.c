@@ -182,10 +182,15 @@ static bool next_barrier(struct sm *sm, u64 now_ms, struct sm_request *request)
 	return true;
 }
 
+/* Propose nothing in slot 1, nor before the log was read once, since it may be foreign. */
+static bool may_propose(const struct sm *sm)
+{
+	return sm->confirmed.began_ms && sm->slot && !sm->error && !sm->offset;
+}
+
 /* Call this after any other call, until it returns false, and make each @request. */
 bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 {
-	bool proposes;
 	u32 lane;
 
 	if (!sm->view.members || sm_is_halted(sm))
@@ -197,13 +202,20 @@ bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 		sm->confirmed = sm->reading;
 		sm->reading.began_ms = 0;
 	}
-	/* Propose nothing in slot 1, nor before the log was read once, since it may be foreign. */
-	proposes = sm->confirmed.began_ms && sm->slot && !sm->error && !sm->offset;
-	if (!(proposes && (sm_checkpoints_next(sm, now_ms, request) ||
-			   sm_updates_next(sm, request))) &&
+	if (!(may_propose(sm) && (sm_checkpoints_next(sm, now_ms, request) ||
+				  sm_updates_next(sm, request))) &&
 	    !next_barrier(sm, now_ms, request))
 		return false;
 	sm->flight[request->lane].count++;
+	return true;
+}
+
+/* Like sm_next(), but only for updates, so that no callback runs. */
+bool sm_next_batch(struct sm *sm, struct sm_request *request)
+{
+	if (!may_propose(sm) || !sm_updates_next(sm, request))
+		return false;
+	sm->flight[SM_LANE_UPDATES].count++;
 	return true;
 }
 
@@ -293,6 +305,11 @@ static enum paxos_machine_phase phase_of(const struct sm *sm)
 	return PAXOS_MACHINE_READY;
 }
 
+void sm_take_updates(struct sm *sm)
+{
+	sm->updates.end = sm->shared.end;
+}
+
 /* Take the new updates and reads, and publish the progress.  Returns true if there are new ones. */
 bool sm_exchange(struct sm *sm)
 {
@@ -300,7 +317,7 @@ bool sm_exchange(struct sm *sm)
 	struct sm_shared *shared = &sm->shared;
 	bool more = sm->updates.end != shared->end || sm->wanted != shared->wanted;
 
-	sm->updates.end = shared->end;
+	sm_take_updates(sm);
 	sm->wanted = shared->wanted;
 	if (sm->slot >= flight->slot)
 		sm->updates.answered = sm->updates.acknowledged - flight->count;

@@ -170,6 +170,16 @@ static inline bool sm_is_contended(const struct sm *sm, enum sm_lane lane)
 	return !sm->view.leader && sm->flight[lane].count;
 }
 
+/*
+ * Should the engine propose the next update that is submitted?  Otherwise the work item does, and
+ * can collect a batch.  A raw machine's queue is empty even while it has updates in flight.  This
+ * needs only the lock of @shared.
+ */
+static inline bool sm_is_idle(const struct sm *sm)
+{
+	return !sm_is_raw(sm) && sm->shared.start == sm->shared.end;
+}
+
 /* An estimate of the journal space for a value that is written alone, with padding and parity. */
 static inline u64 sm_cost(u32 length)
 {
@@ -181,8 +191,9 @@ static inline size_t sm_buffer_size(const struct paxos_machine_ops *ops)
 	return sizeof(struct sm_writers) + ops->state_max;
 }
 
-/* The interface.  The first two calls need the lock of @shared. */
+/* The interface.  The first three calls need the lock of @shared. */
 int sm_submit(struct sm_shared *shared, const void *value, size_t length);
+void sm_take_updates(struct sm *sm);
 bool sm_exchange(struct sm *sm);
 void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 nonce, u8 *ring,
 	     u8 *buffer);
@@ -192,6 +203,7 @@ bool sm_apply(struct sm *sm, const u8 *value, u32 length);
 void sm_trimmed(struct sm *sm, u64 first);
 bool sm_fail(struct sm *sm, enum sm_fault fault, int error);
 bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request);
+bool sm_next_batch(struct sm *sm, struct sm_request *request);
 void sm_answer(struct sm *sm, enum sm_lane lane, int error, u64 slot, u64 now_ms);
 u64 sm_trim_point(const struct sm *sm);
 int sm_explain(const struct sm *sm, char *text, size_t size);

@@ -296,6 +296,30 @@ static void the_queue_is_bounded(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sm_submit(shared, "x", 1), 0);
 }
 
+static void a_batch_alone_runs_no_callback(struct kunit *test)
+{
+	struct sm_request *request = &bench->request[ENTRIES_MAX - 1];
+
+	KUNIT_EXPECT_TRUE(test, sm_is_idle(&a->sm));
+	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "x", 1), 0);
+	KUNIT_EXPECT_FALSE(test, sm_is_idle(&a->sm));
+	/* No barrier has shown yet whose log this is. */
+	follow(a);
+	KUNIT_EXPECT_FALSE(test, sm_next_batch(&a->sm, request));
+	KUNIT_EXPECT_EQ(test, drain(a), 1);
+	want_checkpoint();
+	follow(a);
+	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "y", 1), 0);
+	sm_take_updates(&a->sm);
+	KUNIT_ASSERT_TRUE(test, sm_next_batch(&a->sm, request));
+	KUNIT_EXPECT_FALSE(test, sm_next_batch(&a->sm, request));
+	KUNIT_EXPECT_EQ(test, a->sm.checkpoints.own.size, 0u);
+	choose(a, request);
+	KUNIT_EXPECT_STREQ(test, text_of(a), "xy");
+	KUNIT_EXPECT_TRUE(test, sm_is_idle(&a->sm));
+	KUNIT_EXPECT_EQ(test, drain(a), 3);
+}
+
 static void reordered_and_repeated_batches_are_skipped(struct kunit *test)
 {
 	const struct sm_request *first = batch(a, "x"), *second = batch(a, "y");
@@ -558,6 +582,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_foreign_or_newer_log_halts),
 	KUNIT_CASE(damaged_entries_are_safe),
 	KUNIT_CASE(the_queue_is_bounded),
+	KUNIT_CASE(a_batch_alone_runs_no_callback),
 	KUNIT_CASE(reordered_and_repeated_batches_are_skipped),
 	KUNIT_CASE(a_closed_machine_cannot_overtake_its_successor),
 	KUNIT_CASE(a_failed_update_resumes_within_its_batch),

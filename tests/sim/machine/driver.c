@@ -204,7 +204,7 @@ static void take_answers(struct driver *driver)
 	driver->calls = kept;
 }
 
-static void make_request(struct driver *driver, const struct sm_request *request)
+static bool make_request(struct driver *driver, const struct sm_request *request)
 {
 	enum call_kind kind = request->length ? CALL_VALUE : CALL_BARRIER;
 	struct node *node = driver->node;
@@ -216,13 +216,25 @@ static void make_request(struct driver *driver, const struct sm_request *request
 		drivers.hooks.proposes(driver, request);
 	if (!node_has_room(node, kind) || sim_chance(sim, drivers.no_memory_ppm)) {
 		sm_answer(driver->sm, request->lane, -ENOMEM, 0, now_ms(driver));
-		return;
+		return false;
 	}
 	/* A barrier's answer must cover all that any node has delivered. */
 	driver->call[driver->calls].lane = request->lane;
 	driver->call[driver->calls++].number =
 		make_call(node, kind, request->length ? new_entry(sim, request) : 0, sim->model.top,
 			  request->timeout_ms);
+	return true;
+}
+
+/* The engine does this, possibly before the work item has taken the latest answers and slots. */
+static void propose(struct driver *driver)
+{
+	static struct sm_request request;
+
+	driver->link.submitted = false;
+	sm_take_updates(driver->sm);
+	if (!sm_next_batch(driver->sm, &request) || !make_request(driver, &request))
+		driver_wake(driver);
 }
 
 /* Returns false if the next slot cannot be read or applied yet. */
@@ -317,11 +329,15 @@ void driver_close(struct driver *driver)
 	driver->due_us = 0;
 	driver->link.works = false;
 	driver->link.ready = false;
+	driver->link.submitted = false;
 }
 
 int driver_submit(struct driver *driver, const void *value, size_t length)
 {
-	driver_wake(driver);
+	if (sm_is_idle(driver->sm) && driver->link.life && driver->attached == driver->link.life)
+		driver->link.submitted = true;
+	else
+		driver_wake(driver);
 	return sm_submit(&driver->sm->shared, value, length);
 }
 
@@ -392,13 +408,17 @@ bool drivers_step(struct sim *sim, u64 until_us)
 
 		if (driver->link.life)
 			due_us = port_min(due_us, driver->link.due_us);
+		if (driver->link.submitted)
+			due_us = sim->now_us;
 		if (due_us < at_us && !driver->node->paused) {
 			at_us = due_us;
 			next = driver;
 		}
 	}
 	sim->now_us = port_max(sim->now_us, at_us);
-	if (next && next->link.life && next->link.due_us == at_us)
+	if (next && next->link.submitted)
+		propose(next);
+	else if (next && next->link.life && next->link.due_us == at_us)
 		poll_link(next);
 	else if (next)
 		run(next);

@@ -22,6 +22,7 @@ struct driver_link {
 	u64 announced;			/* the machine was woken for the slots through this one */
 	bool works, ready;		/* from the machine, like @trim */
 	u64 trim;
+	bool submitted;			/* the engine should propose an update */
 	struct sm_checkpoint awaited;
 	u64 chore, retry_us;		/* the call of a trim or a skip, or 0 */
 
