@@ -111,6 +111,85 @@ CASE(verify_a_refused_host_does_not_stop_the_other)
 	expect(finish(host_submit(a, 100)), 0);
 }
 
+static void start_alone_damaged(void)
+{
+	start_servers(2, true);
+	compare();
+	host_close(a);
+	restart_damaged(b);
+	catch_up(b);
+	world_run(2 * SECOND);
+	b->digested = 0;
+}
+
+/* The service manager restarts the other program before this one has seen its digest. */
+CASE(verify_a_storage_that_started_alone_does_not_win_a_tie)
+{
+	start_alone_damaged();
+	expect(host_open(a), 0);
+	await(b->digested);
+	b->stalled_us = time_us + 5 * SECOND;
+	await(a->error);
+	host_close(a);
+	expect(host_open(a), 0);
+	await(b->error);
+	expect(b->error, -EILSEQ);
+}
+
+/* A host that builds its state from the log has no reason to ask for a comparison. */
+CASE(verify_a_storage_that_started_alone_is_compared_later)
+{
+	start_alone_damaged();
+	host_wipe(a);
+	start(a);
+	await(b->error);
+	require(b->error == -EILSEQ && !a->error);
+}
+
+CASE(verify_a_storage_that_was_confirmed_later_wins_a_tie)
+{
+	start_servers(2, true);
+	host_close(b);
+	host_close(a);
+	start(a);
+	start(b);
+	world_run(3 * SECOND);
+	expect(a->digested, 1);
+	restart_damaged(b);
+	await(b->error);
+	world_run(3 * SECOND);
+	expect(finish(host_submit(a, 100)), 0);
+}
+
+static void restart_alone_after_a_refusal(bool forget)
+{
+	start_servers(2, true);
+	restart_damaged(b);
+	await(b->error && reason_has(a, "differed"));
+	host_close(a);
+	if (forget)
+		forget_comparison(a);
+	else
+		node_stop(node_of(b));
+	start(a);
+	if (!forget)
+		node_start(node_of(b), 0);
+	restart_damaged(b);
+	await(b->error);
+	world_run(3 * SECOND);
+	expect(finish(host_submit(a, 100)), 0);
+}
+
+CASE(verify_a_lone_host_remembers_which_peer_was_refused)
+{
+	restart_alone_after_a_refusal(false);
+}
+
+CASE(verify_a_lone_host_sees_which_peer_was_refused)
+{
+	restart_alone_after_a_refusal(true);
+}
+
 CASE(verify_a_repaired_storage_is_served_again)
 {
 	start_servers(2, true);

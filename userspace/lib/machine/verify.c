@@ -4,9 +4,9 @@
  *
  * No checksum covers an application's own storage, and its position does not prove that the rest
  * belongs to it.  After a start or a restore, such a state is therefore compared before it is
- * served, and the handle fails if it differs.  Without another host to ask, it is trusted.  The
- * program has to ask for this, because every host pauses for a digest, and digests may be slow or
- * depend on the program's version.
+ * served, and the handle fails if it differs.  Without another host to ask, it is served, and
+ * gets the same check when one appears.  The program has to ask for this, because every host pauses
+ * for a digest, and digests may be slow or depend on the program's version.
  *
  * Nothing is repaired automatically, because a digest does not tell which state is right.
  */
@@ -25,7 +25,9 @@
 #define RECORD_BYTES (RECORD_SUMMED + 8)
 #define FLAG_OUTVOTED 1
 #define FLAG_REFUSED 2
-#define REFUSED_BEFORE ", and was refused before"	/* peers look for this in a report */
+/* Peers look for these two texts in a report. */
+#define REFUSED_NOW "the storage differs"
+#define REFUSED_BEFORE ", and was refused before"
 #define ANSWER_US 10000000	/* for the peers, beyond twice the time of the own digest */
 
 /* The other hosts' part in the last comparison. */
@@ -33,7 +35,9 @@ struct tally {
 	unsigned int same, against;
 	uint16_t rival;
 	bool discredited;	/* a host that differs was refused at an earlier start */
+	uint16_t refused;	/* a node that reports a refusal, whether or not it took part */
 	unsigned int witnesses;	/* programs that could answer a marker */
+	unsigned int ready;	/* of those, the ones that are not starting */
 	unsigned int awaited;	/* of those, the ones that may still answer */
 };
 
@@ -132,7 +136,7 @@ void verify_require(struct paxos *paxos)
 {
 	if (!paxos->options.digest)
 		return;
-	paxos->verify.foreign = true;
+	paxos->verify.doubt = (struct doubt){ .exists = true };
 	if (paxos->verify.phase != VERIFY_LOADING)
 		enter(paxos, VERIFY_DUE);
 }
@@ -164,6 +168,7 @@ void verify_digest(struct paxos *paxos, uint64_t slot)
 	memcpy(verify->last.log, paxos->replica.log, sizeof(verify->last.log));
 	verify->last.slot = slot;
 	verify->last.digest = digest;
+	verify->doubt.digested = verify->doubt.exists;
 	store_record(paxos);
 	/* No report may pass the slot without its digest. */
 	machine_report(paxos);
@@ -196,8 +201,12 @@ static struct tally count(const struct paxos *paxos)
 			tally.rival = at->node;
 			tally.discredited |= !!strstr(report->error, REFUSED_BEFORE);
 		}
+		if (report &&
+		    (strstr(report->error, REFUSED_NOW) || strstr(report->error, REFUSED_BEFORE)))
+			tally.refused = at->node;
 		if (is_witness(at)) {
 			tally.witnesses++;
+			tally.ready += report->ready;
 			tally.awaited += !answered && (report->applied < last->slot ||
 						       report->digest_slot > last->slot);
 		}
@@ -222,6 +231,8 @@ static void judge(struct paxos *paxos, const struct tally *tally, bool refuse)
 			    before.refused || refuse);
 	else if (tally->same)
 		set_verdict(verify, 0, false, false);
+	if (tally->same && !is_suspect(tally) && verify->doubt.digested)
+		verify->doubt = (struct doubt){ 0 };
 	if (verify->last.rival != before.rival || verify->last.outvoted != before.outvoted ||
 	    verify->last.refused != before.refused)
 		store_record(paxos);
@@ -232,12 +243,12 @@ static void conclude(struct paxos *paxos)
 	const struct comparison *last = &paxos->verify.last;
 
 	enter(paxos, VERIFY_IDLE);
-	paxos->verify.foreign = false;
+	paxos->verify.doubt.refused = last->rival ?: count(paxos).refused;
 	if (!last->refused || !checks_storage(paxos))
 		return;
 	machine_report(paxos);
 	machine_fail(paxos, -EILSEQ,
-		     "the storage differs from that of node %u at slot %" PRIu64
+		     REFUSED_NOW " from that of node %u at slot %" PRIu64
 		     "%s: move the wrong one aside with its directory; if this one is right, also delete %s/"
 		     RECORD, last->rival, last->slot, history(&paxos->verify), paxos->directory);
 }
@@ -264,13 +275,14 @@ static void begin(struct paxos *paxos)
 {
 	struct verify *verify = &paxos->verify;
 
-	if (!verify->last.rival && !(verify->foreign && checks_storage(paxos))) {
+	if (!verify->last.rival && !(verify->doubt.exists && checks_storage(paxos))) {
 		conclude(paxos);
 	} else if (has_quorum(paxos) && paxos->replica.applied >= paxos->recovery.ready_slot) {
-		if (count(paxos).witnesses)
-			ask(paxos);
-		else
+		verify->doubt.unasked = !count(paxos).witnesses;
+		if (verify->doubt.unasked)
 			conclude(paxos);
+		else
+			ask(paxos);
 	}
 }
 
@@ -293,10 +305,24 @@ static void await_answers(struct paxos *paxos)
 	conclude(paxos);
 }
 
+/* Being served first must not let a state that nobody has confirmed win a tie. */
+static void watch(struct paxos *paxos)
+{
+	const struct doubt *doubt = &paxos->verify.doubt;
+	struct tally tally = count(paxos);
+	bool refuse = checks_storage(paxos) && doubt->digested &&
+		      tally.against > tally.same + (tally.rival == doubt->refused);
+
+	judge(paxos, &tally, refuse);
+	if (refuse)
+		conclude(paxos);
+	else if (checks_storage(paxos) && doubt->exists && doubt->unasked && tally.ready)
+		enter(paxos, VERIFY_DUE);
+}
+
 void verify_step(struct paxos *paxos)
 {
 	struct verify *verify = &paxos->verify;
-	struct tally tally;
 
 	/* An interruption must not use up the time for the answers. */
 	if (verify->phase == VERIFY_ASKED && (!paxos->recovery.running || !has_quorum(paxos)))
@@ -308,10 +334,10 @@ void verify_step(struct paxos *paxos)
 		begin(paxos);
 	} else if (verify->phase == VERIFY_ASKED) {
 		await_answers(paxos);
-	} else if (verify->last.slot && verify->judged_us != paxos->view.read_us) {
+	} else if ((verify->last.slot || verify->doubt.exists) &&
+		   verify->judged_us != paxos->view.read_us) {
 		verify->judged_us = paxos->view.read_us;
-		tally = count(paxos);
-		judge(paxos, &tally, false);
+		watch(paxos);
 	}
 }
 

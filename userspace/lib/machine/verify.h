@@ -26,10 +26,18 @@ enum verify_phase {
 	VERIFY_ASKED,		/* a marker is proposed */
 };
 
+/* About a state from the storage or from a restore, until another host confirms it. */
+struct doubt {
+	bool exists;
+	bool digested;		/* the last comparison was of this state */
+	bool unasked;		/* it is served because no other program was running */
+	uint16_t refused;	/* a node that had been refused when it was first served; 0: none */
+};
+
 struct verify {
 	enum verify_phase phase;
 	struct comparison last;
-	bool foreign;		/* the state came from the storage or from a restore */
+	struct doubt doubt;
 	bool refused_before;	/* the refusal in @last is that of an earlier handle */
 	uint64_t number;	/* of the marker's proposal */
 	uint64_t slot;		/* of the marker; 0: it is not chosen yet */
