@@ -154,14 +154,20 @@ class Database(paxos.DiskStateMachine[str]):
                 digest.update(repr(row).encode())
         return int.from_bytes(digest.digest())
 
+    def room(self) -> int | None:
+        """Return the bytes that a write may add. It needs them in the -wal file as well."""
+        disk = os.statvfs(os.path.dirname(os.path.realpath(self.path)))
+        return disk.f_bavail * disk.f_frsize // 3 if disk.f_blocks else None
+
     def query(self, statement: Any) -> str:
         self.check_file()
         return Reader(self.path).read(statement)
 
 
-def stamp(request: Any) -> bytes:
-    """Return the value for a write. Version 1 ignores the time and the seed."""
-    added = {"time": datetime.datetime.now(datetime.UTC).isoformat(), "seed": os.urandom(16).hex()}
+def stamp(request: Any, growth: int | None = None) -> bytes:
+    """Return the value for a write. Version 1 ignores the added fields."""
+    added = {"time": datetime.datetime.now(datetime.UTC).isoformat(), "seed": os.urandom(16).hex(),
+             "growth": growth}
     text = json.dumps(request | added, ensure_ascii=False, separators=(",", ":"))
     return text.encode(errors="surrogatepass")
 
@@ -179,7 +185,7 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
             await replica.read()
         if database.unused and "error" in json.loads(reply := await replica.submit(UPGRADE)):
             return reply
-        reply = await replica.submit(stamp(request))
+        reply = await replica.submit(stamp(request, database.room()))
         if isinstance(database.writer, Version1) and re.match(REFUSED_BY_VERSION_1, reply):
             hint = 'this database has the rules of release 0.3.0: see "upgrade" in database.py'
             return json.dumps(json.loads(reply) | {"hint": hint})

@@ -12,6 +12,7 @@ last_insert_rowid() starts at 0 in each write. These are refused:
 * date and time functions in indexes and generated columns
 * in a write, 'localtime', 'utc', and functions that describe the host, such as sqlite_version()
 * a statement of over 100 million steps, and a value or a reply of over 16 MiB
+* a write that adds more than 256 MiB to the database, or more than its request allows
 """
 
 import datetime
@@ -48,6 +49,8 @@ REJECTIONS = {sqlite3.SQLITE_AUTH, sqlite3.SQLITE_CONSTRAINT, sqlite3.SQLITE_ERR
 BAD_INPUT = (LookupError, OverflowError, RecursionError, TypeError, ValueError)
 STEPS_MAX = 100_000_000     # of one statement, so that an endless one cannot stop every host
 LENGTH_MAX = 16 << 20       # of one value, and of the rows in a reply
+GROWTH_MIN = 1 << 20        # no request allows less, so that small writes never depend on pages
+GROWTH_MAX = 256 << 20      # of the database in one write, which shared_error() keeps in memory
 ROWID_MAX = 2**63 - 1
 NO_ROWIDS = f"a rowid or an AUTOINCREMENT id must be less than {ROWID_MAX}"
 
@@ -63,6 +66,17 @@ def quote(name: str) -> str:
 
 def code(error: BaseException) -> int:
     return getattr(error, "sqlite_errorcode", sqlite3.SQLITE_ERROR) & 0xff
+
+
+def growth(request: Any) -> int:
+    """Return the bytes that a write may add to the database."""
+    wanted = request.get("growth")
+    return min(max(wanted, GROWTH_MIN), GROWTH_MAX) if isinstance(wanted, int) else GROWTH_MAX
+
+
+def too_large(request: Any) -> ValueError:
+    return ValueError(f"the database is full: this write may add at most {growth(request) >> 20}"
+                      f" MiB, and an AUTOINCREMENT id must be less than {ROWID_MAX}")
 
 
 def refuse(function: str, *_: Any) -> None:
@@ -210,15 +224,9 @@ class Writer(Session):
                               "INSERT INTO _position(rowid, bytes) VALUES (0, x'')")
         return [self.execute(statement) for statement in statements]
 
-    def overflows(self, statements: Any, request: Any) -> bool:
-        """An exhausted AUTOINCREMENT has the error of a full disk, so try again without a disk."""
-        with closing((trial := type(self)(self.path)).db):
-            trial.db.executescript("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY")
-            try:
-                trial.run(statements, request)
-            except (sqlite3.Error, *BAD_INPUT) as error:
-                return code(error) == sqlite3.SQLITE_FULL
-        return False
+    def shared_error(self, error: Exception, statements: Any, request: Any) -> Exception:
+        """Return the error that the other hosts have, if this host can tell."""
+        return error
 
     def write(self, statements: Any, request: Any, record: Callable[[str], None]) -> str:
         """Return the reply, and commit it with record(). After an error, commit nothing else."""
@@ -226,8 +234,7 @@ class Writer(Session):
             reply = json.dumps({"rows": self.run(statements, request)}, default=bytes.hex)
         except (sqlite3.Error, *BAD_INPUT) as error:
             self.db.rollback()
-            overflow = code(error) == sqlite3.SQLITE_FULL and self.overflows(statements, request)
-            reply = self.reject(ValueError(NO_ROWIDS) if overflow else error)
+            reply = self.reject(self.shared_error(error, statements, request))
         else:
             try:
                 record(reply)
@@ -358,11 +365,42 @@ class Version2(Writer):
                 self.guard(table)
         return rows
 
+    def number(self, pragma: str) -> int:
+        return int(self.db.execute(f"PRAGMA {pragma}").fetchone()[0])
+
+    @contextmanager
+    def growth_limit(self, request: Any) -> Iterator[None]:
+        """Only pages in use count, because a compacted copy of the database has fewer free ones."""
+        allowed = growth(request) // self.number("page_size")
+        pages, usual = self.number("page_count"), self.number("max_page_count")
+        used = pages - self.number("freelist_count")
+        self.number(f"max_page_count = {min(pages + allowed, usual)}")
+        try:
+            yield
+        finally:
+            self.number(f"max_page_count = {usual}")
+        if self.number("page_count") - self.number("freelist_count") > used + allowed:
+            raise too_large(request)
+
+    def shared_error(self, error: Exception, statements: Any, request: Any) -> Exception:
+        """The growth limit and an exhausted AUTOINCREMENT have the error of a full disk."""
+        if code(error) != sqlite3.SQLITE_FULL:
+            return error
+        with closing((trial := Version2(self.path)).db):        # without a disk
+            trial.db.executescript("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY")
+            try:
+                trial.run(statements, request)
+            except (sqlite3.Error, *BAD_INPUT) as second:
+                if code(second) == sqlite3.SQLITE_FULL or second.args == too_large(request).args:
+                    return too_large(request)
+        return error
+
     def run(self, statements: Any, request: Any) -> list[Any]:
         self.request, self.draws = request, 0
         enforce = request.get("foreign_keys") is not False
         self.db.execute(f"PRAGMA foreign_keys = {enforce}")
-        rows = super().run(statements, request)
+        with self.growth_limit(request):
+            rows = super().run(statements, request)
         if not enforce and (broken := self.db.execute("PRAGMA foreign_key_check").fetchone()):
             raise ValueError(f"FOREIGN KEY constraint failed: {broken[0]} refers to {broken[2]}")
         return rows

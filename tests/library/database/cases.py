@@ -280,6 +280,42 @@ async def an_error_of_one_host_is_not_a_reply():
 
 
 @case
+async def a_write_that_would_fill_the_disks_is_refused():
+    blobs = ("WITH s(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < {})"
+             " INSERT INTO t SELECT zeroblob(1e5) FROM s")
+    disk = unittest.mock.Mock(f_blocks=9000, f_bavail=6 << 10, f_frsize=1024)
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(b)")
+        with unittest.mock.patch("os.statvfs", return_value=disk):
+            await hosts.refused("at most 2 MiB", blobs.format(1000), growth=1 << 30)
+            await hosts.write(blobs.format(15))
+            equal(await hosts.read("SELECT count(*) FROM t"), [[15]])
+            assert os.path.getsize(f"{hosts.path(2)}-wal") < 4 << 20
+            await hosts.write(blobs.format(15), node=2)
+            await hosts.write("DELETE FROM t")
+            await hosts.stop(2)         # only host 1 keeps its free pages
+            hosts.machines[2].db.execute("VACUUM")
+            await hosts.start(2)
+            await hosts.refused("at most 2 MiB", blobs.format(25))
+            disk.f_bavail = 0
+            await hosts.write(blobs.format(1))
+        await hosts.write(blobs.format(25))
+        equal(await hosts.read("SELECT count(*) FROM t"), [[26]])
+
+
+@case
+async def a_disk_that_is_full_before_the_limit_gives_the_same_reply():
+    replies = set()
+    for pages in 50, 5000:
+        with machine() as one:
+            one.apply(database.stamp(transaction("CREATE TABLE t(b)")))
+            one.db.execute(f"PRAGMA max_page_count = {pages}")
+            replies.add(one.apply(database.stamp(
+                transaction("INSERT INTO t VALUES (zeroblob(3e6))"), 2 << 20)))
+    assert len(replies) == 1 and "at most 2 MiB" in replies.pop()
+
+
+@case
 async def a_replaced_file_is_neither_read_nor_saved():
     with machine() as one:
         one.sync()
