@@ -27,12 +27,13 @@ import os
 import re
 import sqlite3
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import closing
 from typing import Any
 
 import paxos.aio
-from deterministic_sql import BAD_INPUT, Reader, Version1, Version2, Writer, connect, quote
+from deterministic_sql import (BAD_INPUT, REJECTIONS, Reader, Version1, Version2, Writer, code,
+                               connect, quote)
 
 SCHEMA = """BEGIN;
     CREATE TABLE _position(bytes);
@@ -50,6 +51,15 @@ def open_writer(path: str) -> Writer:
     with closing(connect(path)) as db:
         upgraded = len(db.execute("SELECT * FROM _clients LIMIT 0").description) > 3
     return Version2(path) if upgraded else Version1(path)
+
+
+def rows(db: sqlite3.Connection, table: str) -> Iterator[Any]:
+    try:
+        yield from db.execute(f"SELECT * FROM {quote(table)}")
+    except sqlite3.Error as error:
+        if code(error) not in REJECTIONS:
+            raise
+        yield str(error)    # a generated column can fail for an older row, on every host
 
 
 class Database(paxos.DiskStateMachine[str]):
@@ -150,7 +160,7 @@ class Database(paxos.DiskStateMachine[str]):
         for kind, name, sql in self.db.execute("SELECT type, name, sql FROM sqlite_schema"
                                                " WHERE name != '_position' ORDER BY 1, 2"):
             digest.update(repr(sql).encode())
-            for row in self.db.execute(f"SELECT * FROM {quote(name)}") if kind == "table" else ():
+            for row in rows(self.db, name) if kind == "table" else ():
                 digest.update(repr(row).encode())
         return int.from_bytes(digest.digest())
 

@@ -316,6 +316,32 @@ async def a_disk_that_is_full_before_the_limit_gives_the_same_reply():
 
 
 @case
+async def a_database_with_a_damaged_page_is_not_served():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(n)", "INSERT INTO t VALUES (1)")
+        [[page]] = await hosts.read("SELECT rootpage FROM sqlite_schema WHERE name = 't'")
+        await hosts.stop(2)
+        hosts.machines[2].db.close()
+        with open(hosts.path(2), "r+b") as file:
+            file.seek((page - 1) * 4096)
+            file.write(bytes(4096))
+        with check.assertLogs("paxos"), check.assertRaisesRegex(paxos.Stopped, "cannot be verified"):
+            await hosts.start(2)
+            await asyncio.wait_for(hosts.tasks.pop(2), 5)
+        await hosts.write("INSERT INTO t VALUES (2)")
+
+
+@case
+async def a_column_that_cannot_be_computed_stops_no_host():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(a)", "INSERT INTO t VALUES ('{')",
+                          "ALTER TABLE t ADD b AS (json(a))")
+        await hosts.read("SELECT a FROM t")
+        await hosts.restart(2)
+        equal(await hosts.read("SELECT a FROM t"), [["{"]])
+
+
+@case
 async def a_replaced_file_is_neither_read_nor_saved():
     with machine() as one:
         one.sync()

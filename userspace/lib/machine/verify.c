@@ -152,6 +152,18 @@ void verify_chosen(void *context, uint64_t number, uint64_t slot)
 	session_forget(paxos->session, number, number);
 }
 
+/* A damaged storage is more likely to be unreadable than to have a different digest. */
+static void digest_failed(struct paxos *paxos, uint64_t slot, int error)
+{
+	if (checks_storage(paxos) && paxos->verify.doubt.exists)
+		machine_fail(paxos, error,
+			     "the storage cannot be verified, because digest() failed: %s; if it is damaged and another host has the state, move it aside with its directory",
+			     strerror(-error));
+	else
+		machine_warn(paxos, "cannot compute the digest of slot %" PRIu64 ": %s", slot,
+			     strerror(-error));
+}
+
 void verify_digest(struct paxos *paxos, uint64_t slot)
 {
 	struct verify *verify = &paxos->verify;
@@ -160,8 +172,7 @@ void verify_digest(struct paxos *paxos, uint64_t slot)
 
 	verify->deadline_us += 3 * (now_us() - begun_us);
 	if (error) {
-		machine_warn(paxos, "cannot compute the digest of slot %" PRIu64 ": %s", slot,
-			     strerror(error < 0 ? -error : EIO));
+		digest_failed(paxos, slot, error < 0 ? error : -EIO);
 		return;
 	}
 	load_once(paxos);
