@@ -78,6 +78,7 @@ struct paxos_options {
 	 * Optional, for a state on disk.  Makes the program's storage durable, and copies the
 	 * position that is stored there to *@position.  The handle continues from that position
 	 * instead of restoring a snapshot.  Returns 0, or a negative errno that stops the handle.
+	 * Also set digest() and PAXOS_VERIFY_STORAGE, or a damaged storage is served.
 	 */
 	int (*sync)(void *user, struct paxos_position *position);
 	/* Instead of save(): creates the file @path.  It returns as save() does. */

@@ -65,6 +65,9 @@ class DiskStateMachine(StateMachine[Result]):
     Each change by apply() or a restore stores `position` in the same transaction. The two methods
     for paths are alternatives to save() and restore(). Either may return a function that does the
     rest in another thread.
+
+    Define digest() as well, and open the replica with verify_storage=True. Otherwise a storage
+    that is damaged, or restored only in part, is served and sent to other hosts.
     """
 
     position = b""      # of the value or the snapshot; the replica sets it

@@ -77,7 +77,7 @@ class Replica(_Client, Generic[Result]):
 
     Any number of tasks may make requests; they wait in order when the library has no room. If a
     task is cancelled, the outcome of its request is unknown. The state machine's methods run in
-    the event loop.
+    the event loop. A DiskStateMachine should be opened with `verify_storage`.
     """
 
     def __init__(self, group: str, machine: StateMachine[Result], directory: Path | None = None,
