@@ -98,6 +98,13 @@ differing_host() {
 		awk '/^node/ { digest[NR] = $3 } END { exit digest[1] != digest[2] || digest[1] == digest[3] }'
 }
 
+differing_backup() {
+	local out
+	is OK ask 3 SAVE && refuses 0 "the backup may be wrong" back_up 3 differing &&
+		out=$(back_up 1 agreeing 2>&1) && [[ $out != *warning* ]] &&
+		rm $backups/differing $backups/agreeing
+}
+
 without_quorum() {
 	same_state 1 2 && cp /tmp/dump /tmp/dump.forced && stop_node 2 && stop_node 3 &&
 		refuses 4 "only --force" back_up 1 none -t 2 &&
@@ -202,6 +209,7 @@ check "a state on disk needs its program" stopped_disk_state
 check "a full disk leaves no file" full_disk
 check "a damaged snapshot is refused, unless the program can replace it" damaged_snapshot
 check "a host that differs is found" differing_host
+check "a backup of that host has a warning" differing_backup
 check "without a quorum, a backup needs --force" without_quorum
 
 check "the backup from the log is restored" restores_exactly log /tmp/dump.log

@@ -424,12 +424,18 @@ static void warn_about_contents(const struct job *job)
 {
 	const struct backup_writer *writer = &job->writer;
 	struct application program;
+	const struct replica *rival;
 
 	if (writer->parts.count)
 		warning("a long value is unfinished at slot %" PRIu64
 			", so this backup can only be imported into a new group", writer->last);
 	if (!job->queued.group || !program_find(&job->status, &program))
 		return;
+	rival = application_rival(&program, program.replica);
+	if (rival && writer->from.fd >= 0 && job->directory >= 0 &&
+	    application_suspects(&program, program.replica))
+		warning("this host's state differs from that of node %u, so the backup may be wrong: keep the earlier backups, and see paxosctl status",
+			rival->node);
 	for (const struct replica *replica = program.replica; replica->node; replica++) {
 		uint64_t slot = reporter_slot(replica_error(replica) ?: "");
 
