@@ -21,6 +21,7 @@ send {"upgrade": true} to one of them. That cannot be undone.
 
 import asyncio
 import datetime
+import errno
 import hashlib
 import json
 import os
@@ -28,7 +29,7 @@ import re
 import sqlite3
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import closing
+from contextlib import closing, contextmanager
 from typing import Any
 
 import paxos.aio
@@ -60,6 +61,17 @@ def rows(db: sqlite3.Connection, table: str) -> Iterator[Any]:
         if code(error) not in REJECTIONS:
             raise
         yield str(error)    # a generated column can fail for an older row, on every host
+
+
+@contextmanager
+def full_as_enospc() -> Iterator[None]:
+    """The library reports any other exception as an I/O error."""
+    try:
+        yield
+    except sqlite3.Error as error:
+        if code(error) == sqlite3.SQLITE_FULL:
+            raise OSError(errno.ENOSPC, str(error)) from error
+        raise
 
 
 class Database(paxos.DiskStateMachine[str]):
@@ -137,7 +149,7 @@ class Database(paxos.DiskStateMachine[str]):
         source.executescript("BEGIN; SELECT 1 FROM _position")     # fixes the state that it sees
 
         def copy() -> None:
-            with closing(source), closing(connect(path)) as target:
+            with full_as_enospc(), closing(source), closing(connect(path)) as target:
                 target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
                 source.backup(target)
         return copy

@@ -342,6 +342,18 @@ async def a_column_that_cannot_be_computed_stops_no_host():
 
 
 @case
+async def a_snapshot_that_does_not_fit_names_the_cause():
+    def small(path):
+        (db := deterministic_sql.connect(path)).execute("PRAGMA max_page_count = 1")
+        return db
+
+    with machine() as one:
+        copy = one.save_path(f"{one.path}.saved")
+        with unittest.mock.patch.object(database, "connect", small):
+            check.assertRaisesRegex(OSError, r"\[Errno 28\]", copy)
+
+
+@case
 async def a_replaced_file_is_neither_read_nor_saved():
     with machine() as one:
         one.sync()
