@@ -18,10 +18,14 @@
 
 /* Election timeouts between two HELLOs of a quiet pair. */
 #define QUIET_TIMEOUTS	16u
+/* A NAT device or a firewall may forget an idle UDP flow after 30 seconds. */
+#define QUIET_MAX_US	((u64)16000000)
 
 u64 paxos_quiet_interval_us(const struct paxos_replica *r)
 {
-	return QUIET_TIMEOUTS * paxos_election_us(r);
+	u64 election_us = paxos_election_us(r);
+
+	return port_max(port_min(QUIET_TIMEOUTS * election_us, QUIET_MAX_US), election_us / 4);
 }
 
 /* Two intervals of the periodic HELLOs. */

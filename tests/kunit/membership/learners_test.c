@@ -396,6 +396,18 @@ static void only_pairs_with_a_learner_and_without_the_leader_are_quiet(struct ku
 	KUNIT_EXPECT_GE(test, count_hellos(lab, D, A, 2), 7);
 }
 
+static void a_quiet_pair_keeps_a_nat_mapping_alive(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u8 i;
+
+	for (i = 0; i < lab->nodes; i++)
+		replica(lab, i)->settings.election_ms = 5000;
+	count_hellos(lab, D, E, 3);
+	KUNIT_ASSERT_EQ(test, peer_of(lab, D, E)->quiet, PAXOS_QUIET_AGREED);
+	KUNIT_EXPECT_GE(test, count_hellos(lab, D, E, 8), 2);
+}
+
 static void two_learners_are_not_quiet(struct kunit *test)
 {
 	KUNIT_EXPECT_GE(test, count_hellos(group(test, 2), D, E, 2), 7);
@@ -559,6 +571,7 @@ static void disks_are_listed_in_turn_except_after_a_restart(struct kunit *test)
 
 static struct kunit_case quiet_cases[] = {
 	KUNIT_CASE(only_pairs_with_a_learner_and_without_the_leader_are_quiet),
+	KUNIT_CASE(a_quiet_pair_keeps_a_nat_mapping_alive),
 	KUNIT_CASE(two_learners_are_not_quiet),
 	KUNIT_CASE(a_peer_that_makes_no_offer_keeps_getting_hellos),
 	KUNIT_CASE(a_change_is_reported_although_hellos_are_lost),
