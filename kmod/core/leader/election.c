@@ -119,12 +119,14 @@ void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m)
 
 /*
  * How long @member may be silent and still count toward the majority.  A follower whose next batch
- * is full reads no messages until its write has completed.
+ * is full reads no messages until its write has completed.  A lossy path can need even longer.
  */
 static u64 silence_limit_us(const struct paxos_replica *r, unsigned int member)
 {
-	return port_min(paxos_election_us(r) + 2ull * paxos_latency_of(r, member),
-			paxos_patience_us(r));
+	u64 writing_us = port_min(paxos_election_us(r) + 2ull * paxos_latency_of(r, member),
+				  paxos_patience_us(r));
+
+	return port_max(writing_us, paxos_paths_patience_us(&r->paths, member));
 }
 
 static bool heard_by_majority(const struct paxos_replica *r)

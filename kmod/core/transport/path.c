@@ -16,6 +16,9 @@
 #define QUEUED_WINDOWS		3u	/* limit for one bulk lane, in largest windows */
 #define PIGGYBACK_US		900u	/* usual minimum between piggybacked ACKs */
 #define AFTER_MAX		0x7fffu	/* largest value of paxos_hdr.after */
+#define SILENCE_ODDS		65536u	/* against loss alone making a peer look silent */
+#define SILENCE_TIMEOUTS	4u	/* limit of paxos_path.patience_us, in election timeouts */
+#define SILENCE_TRIES		16u	/* the same, in retransmission timeouts */
 #define ADVERTISED		(PAXOS_CWND_MAX / PAXOS_WIRE_WINDOW_UNIT)
 
 static_assert(PAXOS_MESSAGE_MAX <= 0xffff, "a length has 16 bits");
@@ -102,6 +105,7 @@ struct paxos_path *paxos_paths_open(struct paxos_paths *paths, u32 member)
 	memset(path, 0, offsetof(struct paxos_path, inbox));
 	path->self = buf;
 	path->paced_us = PAXOS_NEVER;
+	path->patience_us = paths->timeout_us;
 	paxos_lane_init(&path->control, path->control_outgoing, path->control_flight,
 			PAXOS_CONTROL_MAX, paths->initial_rtt_us);
 	paxos_lane_init(&path->bulk, path->bulk_outgoing, path->bulk_flight, PAXOS_BULK_MAX,
@@ -484,9 +488,35 @@ void paxos_paths_missing(struct paxos_paths *paths, u32 member, u32 message, u32
 }
 
 /* When the peer counts as silent, unless an ACK arrives first; ~0 if nothing is queued. */
-static u64 silent_us(const struct paxos_paths *paths, const struct paxos_path *path)
+static u64 silent_us(const struct paxos_path *path)
 {
-	return is_busy(path) ? path->heard_us + paths->timeout_us : PAXOS_NEVER;
+	return is_busy(path) ? path->heard_us + path->patience_us : PAXOS_NEVER;
+}
+
+/* How many round trips in a row the path's loss rate can make fail.  Each has two datagrams. */
+static u32 unlucky_tries(const struct paxos_path *path)
+{
+	u32 odds = SILENCE_ODDS, tries = 0;
+
+	if (2 * path->lost >= path->resolved)
+		return path->lost ? SILENCE_TRIES : 0;
+	for (; path->lost && odds && tries < SILENCE_TRIES; tries++)
+		odds = odds * 2 * path->lost / path->resolved;
+	return tries;
+}
+
+/*
+ * An election timeout may hold only a few retransmission timeouts.  A lossy path is then often
+ * silent for that long, and giving up would discard the transfers that it is making progress with.
+ */
+static void update_patience(const struct paxos_paths *paths, struct paxos_path *path)
+{
+	u64 us = unlucky_tries(path) * port_max(paxos_rtt_timeout_us(&path->control.rtt),
+						paxos_rtt_timeout_us(&path->bulk.rtt));
+
+	us = port_min(us, SILENCE_TIMEOUTS * paths->timeout_us);
+	path->patience_us = port_max(us, paths->timeout_us);
+	path->inbox.timeout_us = path->patience_us;
 }
 
 /*
@@ -556,7 +586,7 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	 * If the silence timer is overdue, this node was paused, and the elapsed time must not
 	 * become an RTT sample.
 	 */
-	if (silent_us(paths, path) <= now_us || was_reopened(paths, path, ack, now_us))
+	if (silent_us(path) <= now_us || was_reopened(paths, path, ack, now_us))
 		abandon_path(path);
 	path->heard_us = now_us;
 	path->consumes |= ack->consumed != 0;
@@ -569,6 +599,7 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	retire_consumed(path, le32_to_cpu(ack->consumed));
 	if (!path->bulk.rtt.latest_us && control->rtt.latest_us)
 		paxos_rtt_init(&path->bulk.rtt, control->rtt.smoothed_us);
+	update_patience(paths, path);
 }
 
 static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_datagram *datagram,
@@ -686,7 +717,7 @@ static u64 path_due_us(const struct paxos_paths *paths, const struct paxos_path 
 
 	us = port_min(us, paxos_lane_due_us(&path->control, paths->timeout_us / 8));
 	us = port_min(us, paxos_lane_due_us(&path->bulk, paths->timeout_us / 8));
-	us = port_min(us, port_min(ping_us(paths, path), silent_us(paths, path)));
+	us = port_min(us, port_min(ping_us(paths, path), silent_us(path)));
 	return port_min(us, path->paced_us);
 }
 
@@ -716,7 +747,7 @@ void paxos_paths_abandon(struct paxos_paths *paths)
 
 static void expire_path(struct paxos_paths *paths, struct paxos_path *path, u64 now_us)
 {
-	if (silent_us(paths, path) <= now_us)
+	if (silent_us(path) <= now_us)
 		abandon_path(path);
 	if (paxos_lane_due_us(&path->control, paths->timeout_us / 8) <= now_us)
 		paxos_lane_expire(path, &path->control, now_us);

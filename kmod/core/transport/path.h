@@ -87,6 +87,7 @@ struct paxos_path {
 	u32 started_bytes;		/* bytes of the other bulk messages, until consumed */
 	u32 last_bulk;			/* number of the newest bulk message; 0: a new stream */
 	u64 heard_us;			/* when an ACK last arrived, or the path became busy */
+	u64 patience_us;		/* a longer silence is a failure, and not just loss */
 	u64 paced_us;			/* pacing delays bulk data until then; ~0: no delay */
 	bool consumes;			/* the peer has reported a message as consumed */
 	bool ping;			/* send an ACK that requests an ACK in return */
@@ -110,7 +111,7 @@ struct paxos_link {
 
 /* All paths of one replica.  Arrays and masks are by member index. */
 struct paxos_paths {
-	u64 timeout_us;			/* drop a peer's messages after this much silence */
+	u64 timeout_us;			/* the election timeout; the least patience */
 	u32 initial_rtt_us;		/* RTT to assume until the first sample */
 	u32 message;			/* the last message number that was assigned */
 	u32 open;			/* mask: members that have a path */
@@ -163,6 +164,12 @@ bool paxos_paths_receiving(const struct paxos_paths *paths, u32 member);
 static inline const struct paxos_path *paxos_reliable(const struct paxos_paths *paths, u32 member)
 {
 	return paths->link[member].acknowledges ? paths->path[member] : NULL;
+}
+
+/* How long @member may be silent before that is evidence of a failure. */
+static inline u64 paxos_paths_patience_us(const struct paxos_paths *paths, u32 member)
+{
+	return paths->path[member] ? paths->path[member]->patience_us : paths->timeout_us;
 }
 
 /* For the caller. */

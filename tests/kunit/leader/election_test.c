@@ -182,6 +182,21 @@ static void a_leader_that_no_majority_hears_steps_down(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->ballot, 0ull);
 }
 
+static void a_leader_waits_as_long_as_a_lossy_path(struct kunit *test)
+{
+	struct lab *lab = voter(test);
+	struct paxos_replica *r = lab->node[A].replica;
+	int member = paxos_replica_member(r, lab->node[B].id);
+
+	lab_elect(lab, A);
+	lab_write(lab, A);
+	lab_reliable(lab, A, B)->path[member]->patience_us = 2 * paxos_election_us(r);
+	lab_tick(lab, A, 2 * r->settings.election_ms - 100);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_LEADER);
+	lab_tick(lab, A, 100);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
+}
+
 /* What is acknowledged is when the heartbeat left, not when the answer came. */
 static void an_old_answer_counts_as_old(struct kunit *test)
 {
@@ -449,6 +464,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_candidate_needs_a_majority_of_prevotes),
 	KUNIT_CASE(a_leader_that_is_heard_stays),
 	KUNIT_CASE(a_leader_that_no_majority_hears_steps_down),
+	KUNIT_CASE(a_leader_waits_as_long_as_a_lossy_path),
 	KUNIT_CASE(an_old_answer_counts_as_old),
 	KUNIT_CASE(a_leader_gives_way_to_a_higher_ballot),
 	KUNIT_CASE(a_late_leader_is_told_so),

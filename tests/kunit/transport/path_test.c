@@ -337,6 +337,70 @@ static void a_receiver_does_not_wait_for_ever(struct kunit *test)
 	net_expect_done(net, B, 1);
 }
 
+/* A and B are so far apart that an election timeout holds only five round trips. */
+static struct net *distant(struct kunit *test, u32 lose_one_in)
+{
+	struct net *net = test->priv;
+
+	net_delay(net, NET_TIMEOUT_US / 5);
+	link_to(net, B)->lose_one_in = lose_one_in;
+	send_many(net, TO_B, PAXOS_ACCEPT, FIVE, 40);
+	net_run(net, 60 * NET_TIMEOUT_US);
+	net_expect_done(net, B, 40);
+	link_to(net, B)->lose_one_in = 0;
+	return net;
+}
+
+/* Does a message arrive if the link to B is down for its first @us? */
+static bool survives_silence(struct net *net, u64 us)
+{
+	struct net_link *link = link_to(net, B);
+
+	link->down = true;
+	net_send(net, TO_B, PAXOS_ACCEPT, FIVE);
+	net_run(net, us);
+	link->down = false;
+	net_run(net, 10 * NET_TIMEOUT_US);
+	return link->serial == net->serial;
+}
+
+static void loss_explains_a_limited_silence(struct kunit *test)
+{
+	struct net *net = distant(test, 5);
+
+	KUNIT_EXPECT_TRUE(test, survives_silence(net, 3 * NET_TIMEOUT_US / 2));
+	KUNIT_EXPECT_FALSE(test, survives_silence(net, 4 * NET_TIMEOUT_US));
+}
+
+static void distance_explains_no_silence(struct kunit *test)
+{
+	KUNIT_EXPECT_FALSE(test, survives_silence(distant(test, 0), NET_TIMEOUT_US));
+}
+
+/* B knows the loss rate from its own messages, and keeps the fragments that it has. */
+static void a_receiver_waits_longer_on_a_lossy_path(struct kunit *test)
+{
+	struct net *net = distant(test, 5);
+	struct paxos_buf *vote = test_buf(net->pattern, SMALL);
+	struct paxos_paths *back = &net->host[B].paths;
+
+	back->path[A]->resolved = 100;
+	back->path[A]->lost = 20;
+	memset(paxos_buf_data(vote), 0, sizeof(net->serial));
+	paxos_paths_send(back, paxos_bit(A), PAXOS_ACCEPTED, vote, SMALL, net->now_us);
+	paxos_buf_put(vote);
+	net_run(net, NET_TIMEOUT_US);
+
+	link_to(net, B)->lose = 0x2;
+	net_send(net, TO_B, PAXOS_ACCEPT, FIVE);
+	link_to(net, B)->down = true;
+	net_run(net, 3 * NET_TIMEOUT_US / 2);
+	KUNIT_EXPECT_TRUE(test, paxos_paths_receiving(back, A));
+	link_to(net, B)->down = false;
+	net_run(net, 10 * NET_TIMEOUT_US);
+	net_expect_done(net, B, 41);
+}
+
 static void a_new_session_gets_nothing_of_the_old_one(struct kunit *test)
 {
 	struct net *net = warm(test);
@@ -681,6 +745,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_receiver_discards_its_inbox_within_the_session),
 	KUNIT_CASE(a_silent_peer_loses_its_queue),
 	KUNIT_CASE(a_receiver_does_not_wait_for_ever),
+	KUNIT_CASE(loss_explains_a_limited_silence),
+	KUNIT_CASE(distance_explains_no_silence),
+	KUNIT_CASE(a_receiver_waits_longer_on_a_lossy_path),
 	KUNIT_CASE(a_new_session_gets_nothing_of_the_old_one),
 	KUNIT_CASE(the_key_changes_within_a_message),
 	KUNIT_CASE(the_key_changes_after_fragments_were_acknowledged),
