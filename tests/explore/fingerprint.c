@@ -138,6 +138,7 @@ static void clear_ended_ballot(struct paxos_replica *r)
 {
 	if (!r->ballot) {
 		CLEAR(r->phase1.first);
+		CLEAR(r->phase1.held);
 		CLEAR(r->phase1.ballot_lsn);
 		CLEAR(r->phase1.reported_commit);
 		CLEAR(r->phase1.reported_slot);

@@ -67,6 +67,8 @@ static void print_fields(const struct paxos_message *m)
 	switch (m->type) {
 	case PAXOS_PREPARE:
 		printf("ballot %s, from slot %llu", ballot_text(m->ballot), m->slot);
+		if (m->echo)
+			printf(", holds %s through slot %llu", ballot_text(m->number), m->echo);
 		break;
 	case PAXOS_PROMISE:
 	case PAXOS_ACCEPT:

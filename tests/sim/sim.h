@@ -757,6 +757,7 @@ struct ballot_model {
 	u64 ballot;
 	u32 life;
 	u64 first;			/* of its PREPARE */
+	u64 held_ballot, held_last;	/* the entries that its PREPARE names as held */
 	u64 promised[NODES_MAX];	/* complete, from this slot on; 0: not */
 };
 

@@ -6,9 +6,10 @@
  * state in memory at once, and never waits for the disk.  Instead, each reply is held until the
  * batch that records the change is durable (rule 1).
  *
- * There are three departures from the paper.  A PROMISE omits the slots through this node's commit
- * index, so that its size is bounded however far the candidate lags.  A request for a trimmed slot
- * is refused (rule 6).  A PREPARE for the ballot that is already promised is answered again,
+ * There are four departures from the paper.  A PROMISE omits the slots through this node's commit
+ * index, so that its size is bounded however far the candidate lags.  It also omits the entries
+ * that the candidate holds, which after a leader's crash are nearly all.  A request for a trimmed
+ * slot is refused (rule 6).  A PREPARE for the ballot that is already promised is answered again,
  * because the reply may have been lost.
  *
  * This file owns @r->acceptor, except for @ballot_used (prepare.c).  Its handlers run in the step
@@ -129,7 +130,18 @@ static void freeze_slot(struct paxos_promise *promise, const struct paxos_slot *
 }
 
 /*
- * Build the reply to the PREPARE @m: a copy of every accepted or chosen entry from the requested
+ * Must the reply to the PREPARE @m report @slot?  Rule 4: not if the candidate holds an entry at
+ * the same or a higher ballot there, because only the highest one counts.
+ */
+static bool must_report(const struct paxos_slot *slot, const struct paxos_message *m)
+{
+	struct paxos_held held = { .ballot = m->number, .last = m->echo };
+
+	return slot->chosen || slot->ballot > (slot->slot <= held.last ? held.ballot : 0);
+}
+
+/*
+ * Build the reply to the PREPARE @m: a copy of the accepted or chosen entries from the requested
  * slot on, above the commit index.  The candidate fetches the slots through that index separately.
  * The reply waits until the promise and all reported entries are durable (rule 1).
  */
@@ -148,8 +160,7 @@ static void freeze_promise(struct paxos_replica *r, const struct paxos_message *
 	promise->lsn = r->acceptor.promised.lsn;
 	for (; slot <= r->delivered + PAXOS_AHEAD; slot++) {
 		at = paxos_slot_at(r, slot);
-		if (at && (at->ballot || at->chosen) &&
-		    core_check(r, promise->items < PAXOS_AHEAD))
+		if (at && must_report(at, m) && core_check(r, promise->items < PAXOS_AHEAD))
 			freeze_slot(promise, at);
 		if (at)
 			promise->lsn = port_max(promise->lsn, at->lsn);

@@ -99,6 +99,14 @@ struct paxos_fault {
 };
 
 /*
+ * The candidate holds an intact entry in each slot from its PREPARE's first one through @last.
+ * Each is chosen, or was accepted at @ballot or higher.  Both are 0 if there is no such slot.
+ */
+struct paxos_held {
+	u64 ballot, last;
+};
+
+/*
  * Phase 1 of this node's own ballot; valid while it has one.  A leader keeps collecting promises,
  * because a later configuration may need them (rule 13).
  */
@@ -106,6 +114,7 @@ struct paxos_phase1 {
 	u64 ballot_lsn;			/* must be durable before a PREPARE is sent (rule 3) */
 	u64 sent_us;			/* when PREPAREs were last sent */
 	u64 first;			/* the first undecided slot when phase 1 began */
+	struct paxos_held held;		/* the same in every PREPARE of the ballot */
 	u32 promises;			/* members whose promise is complete; 0 without a ballot */
 	/* The highest commit index in a complete promise; at least @first - 1. */
 	u64 reported_commit;

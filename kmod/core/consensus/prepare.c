@@ -6,32 +6,15 @@
  * each slot, this file keeps the reported entry with the highest ballot, which propose.c then
  * proposes (phase 2a).
  *
- * There are three departures from the paper.  A promise may arrive in several parts, and counts
+ * There are four departures from the paper.  A promise may arrive in several parts, and counts
  * only when it is complete (rule 4).  It omits the slots through its sender's commit index, which
- * the new leader fetches instead of proposing in them.  It may also report that an accepted value
- * is corrupt (faulty.c).
+ * the new leader fetches instead of proposing in them.  It omits the entries that the PREPARE names
+ * as held.  It may also report that an accepted value is corrupt (faulty.c).
  *
  * This file owns @r->phase1, each peer's @collected and each slot's @report.  It runs when this
  * node becomes a candidate, and in the steps for a PROMISE, a completed write and a tick.
  */
 #include "../state/state.h"
-
-/* Begin phase 1 for @r->ballot, which this node has just promised. */
-void paxos_prepare_begin(struct paxos_replica *r)
-{
-	unsigned int i;
-
-	r->acceptor.ballot_used = r->ballot;
-	r->phase1.ballot_lsn = r->acceptor.promised.lsn;
-	r->phase1.promises = 0;
-	r->phase1.first = r->commit + 1;
-	r->phase1.reported_commit = r->commit;
-	r->phase1.reported_slot = 0;
-	paxos_slots_forget_reports(r);
-	r->phase1.faults = 0;
-	for (i = 0; i < r->members; i++)
-		r->peer[i].collected = (struct paxos_collected) {};
-}
 
 /*
  * Merge the entry that @member's promise reports for @slot, keeping the one with the highest ballot
@@ -54,23 +37,57 @@ static bool merge_report(struct paxos_replica *r, struct paxos_slot *slot,
 	return true;
 }
 
-/* Phase 1b of this node's own acceptor, without a message.  Fails like merge_report(). */
-static bool merge_own_promise(struct paxos_replica *r)
+static_assert(PAXOS_FAULTS_MAX >= PAXOS_AHEAD, "the own promise's FAULTY reports always fit");
+
+/* Phase 1b of this node's own acceptor, without a message. */
+static void merge_own_promise(struct paxos_replica *r)
 {
 	struct paxos_item item;
 	struct paxos_slot *at;
-	bool complete = true;
 	u64 slot;
 
-	paxos_faulty_forget_reports(r, r->self);
 	for (slot = r->commit + 1; slot <= r->delivered + PAXOS_AHEAD; slot++) {
 		at = paxos_slot_at(r, slot);
 		if (!at || !(at->ballot || at->chosen))
 			continue;
 		paxos_slot_to_item(at, &item);
-		complete &= merge_report(r, at, &item, r->self);
+		core_check(r, merge_report(r, at, &item, r->self));
 	}
-	return complete;
+}
+
+/*
+ * Rule 4: describe the unbroken run of intact entries that are merged already.  A slot's report
+ * only rises during a ballot, so merge_report() would ignore every entry that the result covers.
+ */
+static struct paxos_held held_entries(const struct paxos_replica *r)
+{
+	struct paxos_held held = { .ballot = r->ballot, .last = r->commit };
+	const struct paxos_slot *at;
+
+	while ((at = paxos_slot_at(r, held.last + 1)) && at->report_ballot) {
+		held.ballot = port_min(held.ballot, at->report_ballot);
+		held.last++;
+	}
+	return held.last > r->commit ? held : (struct paxos_held) {};
+}
+
+/* Begin phase 1 for @r->ballot, which this node has just promised. */
+void paxos_prepare_begin(struct paxos_replica *r)
+{
+	unsigned int i;
+
+	r->acceptor.ballot_used = r->ballot;
+	r->phase1.ballot_lsn = r->acceptor.promised.lsn;
+	r->phase1.promises = 0;
+	r->phase1.first = r->commit + 1;
+	r->phase1.reported_commit = r->commit;
+	r->phase1.reported_slot = 0;
+	paxos_slots_forget_reports(r);
+	r->phase1.faults = 0;
+	for (i = 0; i < r->members; i++)
+		r->peer[i].collected = (struct paxos_collected) {};
+	merge_own_promise(r);
+	r->phase1.held = held_entries(r);
 }
 
 /*
@@ -95,6 +112,8 @@ static void send_prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 
 		.ballot = r->ballot,
 		.slot = first,
 		.commit = r->commit,
+		.number = r->phase1.held.ballot,
+		.echo = r->phase1.held.last,
 	};
 
 	/* Rule 3: hold the PREPARE until this node's own promise to the ballot is durable. */
@@ -274,7 +293,7 @@ void paxos_prepare_written(struct paxos_replica *r)
 {
 	if (r->role == PAXOS_ROLE_CANDIDATE && r->ballot &&
 	    paxos_is_durable(r, r->phase1.ballot_lsn) &&
-	    !(r->phase1.promises & paxos_bit(r->self)) && merge_own_promise(r))
+	    !(r->phase1.promises & paxos_bit(r->self)))
 		promise_complete(r, r->self, r->commit);
 }
 

@@ -45,6 +45,8 @@
  *	ballot	the sender's ballot (*)
  *	slot	first slot that the promise must cover
  *	commit
+ *	number	ballot of the entries that the sender holds (struct paxos_held)
+ *	echo	last slot of those entries; older modules send 0 in both fields, and ignore them
  *
  * PROMISE: phase 1b.  A long reply is split into parts that differ only in index and items.
  *	ballot	the promised ballot (*)
@@ -55,7 +57,8 @@
  *	index	number of this part, from 0
  *	count	number of parts
  *	items	the entries at or above @slot and above @commit, each with the ballot at which
- *		it was accepted or learned; flags CHOSEN or FAULTY
+ *		it was accepted or learned; flags CHOSEN or FAULTY.  An entry that is not known to
+ *		be chosen is omitted if its slot and ballot are within those that the PREPARE holds.
  *
  * NACK: rejects a PREVOTE, PREPARE, ACCEPT or HEARTBEAT whose ballot is too low.
  *	ballot	the sender's promise

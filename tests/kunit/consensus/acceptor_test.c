@@ -395,6 +395,31 @@ static void a_discarded_promise_leaves_no_work(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_replica_idle(lab->node[C].replica));
 }
 
+/* Rule 4: the candidate holds slots 1 to 4 at ballot 2.B or higher. */
+static void a_promise_omits_what_the_candidate_holds(struct kunit *test)
+{
+	struct lab *lab = acceptor(test);
+	struct paxos_message prepare = {
+		.type = PAXOS_PREPARE, .ballot = ballot_of(4, A), .slot = 1,
+		.number = ballot_of(2, B), .echo = 4,
+	};
+	struct letter *promise;
+
+	say_accept(lab, B, C, ballot_of(1, B), 1, "lower", 0);
+	say_accept(lab, B, C, ballot_of(1, B), 5, "beyond", 0);
+	say_learnt(lab, B, C, ballot_of(1, B), 2, "chosen");
+	say_accept(lab, B, C, ballot_of(2, B), 4, "same", 0);
+	say_accept(lab, B, C, ballot_of(3, B), 3, "higher", 0);
+	lab_say(lab, A, C, &prepare, NULL, 0);
+	lab_write(lab, C);
+	promise = lab_take(lab, C, A, PAXOS_PROMISE);
+	KUNIT_ASSERT_NOT_NULL(test, promise);
+	KUNIT_EXPECT_EQ(test, letter_items(promise), 3);
+	KUNIT_EXPECT_TRUE(test, letter_has(promise, 2, ballot_of(1, B), "chosen"));
+	KUNIT_EXPECT_TRUE(test, letter_has(promise, 3, ballot_of(3, B), "higher"));
+	KUNIT_EXPECT_TRUE(test, letter_has(promise, 5, ballot_of(1, B), "beyond"));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(promise_is_durable_before_reply),
 	KUNIT_CASE(acceptance_is_durable_before_reply),
@@ -415,6 +440,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_same_question_gets_the_same_answer),
 	KUNIT_CASE(a_long_promise_comes_in_numbered_fragments),
 	KUNIT_CASE(a_promise_says_what_is_chosen),
+	KUNIT_CASE(a_promise_omits_what_the_candidate_holds),
 	KUNIT_CASE(a_failed_node_is_silent),
 	KUNIT_CASE(a_chosen_slot_is_never_accepted_otherwise),
 	KUNIT_CASE(a_slot_out_of_reach_is_not_acknowledged),

@@ -336,7 +336,74 @@ static void who_trimmed_what_it_was_asked_for_is_asked_anew(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_LEADER);
 }
 
+/* A has accepted slots 1 to 3, the second one at a lower ballot, and slot 5. */
+static struct lab *holder(struct kunit *test)
+{
+	struct lab *lab = proposer(test, 3);
+
+	say_accept(lab, B, A, ballot_of(1, B), 2, "b", 0);
+	say_accept(lab, B, A, ballot_of(2, B), 1, "a", 0);
+	say_accept(lab, B, A, ballot_of(2, B), 3, "c", 0);
+	say_accept(lab, B, A, ballot_of(2, B), 5, "e", 0);
+	lab_write(lab, A);
+	return lab;
+}
+
+/* A campaigns, and its PREPARE names entries at @held or higher through slot @last. */
+static u64 expect_held(struct lab *lab, u64 held, u64 last)
+{
+	u64 ballot = lab_campaign(lab, A);
+	struct letter *prepare = lab_take(lab, A, C, PAXOS_PREPARE);
+
+	KUNIT_ASSERT_NOT_NULL(lab->test, prepare);
+	KUNIT_EXPECT_EQ(lab->test, prepare->message.number, held);
+	KUNIT_EXPECT_EQ(lab->test, prepare->message.echo, last);
+	return ballot;
+}
+
+/* Rule 4: an empty promise then leaves the candidate's own entries in force. */
+static void a_prepare_names_the_held_entries_up_to_a_gap(struct kunit *test)
+{
+	struct lab *lab = holder(test);
+	u64 ballot = expect_held(lab, ballot_of(1, B), 3);
+
+	say_promise(lab, C, A, ballot, NULL, 0);
+	lab_write(lab, A);
+	say_accepted(lab, C, A, ballot, 1, 3);
+	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 1), "a");
+	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 2), "b");
+	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 3), "c");
+}
+
+/* Rule 9: the candidate needs a peer's copy of that value. */
+static void a_corrupt_value_is_not_held(struct kunit *test)
+{
+	struct lab *lab = holder(test);
+
+	paxos_slot_at(lab->node[A].replica, 2)->faulty = true;
+	expect_held(lab, ballot_of(2, B), 1);
+}
+
+/* An older module ignores the held entries, and reports all of its own. */
+static void a_promise_may_report_held_slots(struct kunit *test)
+{
+	struct paxos_item items[] = {
+		item_of(1, ballot_of(1, B), "x"), item_of(2, ballot_of(2, B), "y"),
+	};
+	struct lab *lab = holder(test);
+	u64 ballot = expect_held(lab, ballot_of(1, B), 3);
+
+	say_promise(lab, C, A, ballot, items, ARRAY_SIZE(items));
+	lab_write(lab, A);
+	say_accepted(lab, C, A, ballot, 1, 2);
+	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 1), "a");
+	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 2), "y");
+}
+
 static struct kunit_case cases[] = {
+	KUNIT_CASE(a_prepare_names_the_held_entries_up_to_a_gap),
+	KUNIT_CASE(a_corrupt_value_is_not_held),
+	KUNIT_CASE(a_promise_may_report_held_slots),
 	KUNIT_CASE(who_trimmed_what_it_was_asked_for_is_asked_anew),
 	KUNIT_CASE(a_leader_goes_on_asking_who_has_not_promised),
 	KUNIT_CASE(a_late_promise_is_honoured),

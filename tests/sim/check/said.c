@@ -100,13 +100,29 @@ static u64 highest_accepted(struct node *node, u64 slot, u64 limit)
 	return highest;
 }
 
-/* Slots that the promise leaves out are slots where nothing was accepted. */
-static void reports_nothing(struct node *node, u64 ballot, u64 end)
+/* Rule 4: the candidate's disk has the entries that its PREPARE names as held. */
+static void say_prepare(struct node *node, const struct paxos_message *m)
+{
+	struct ballot_model *b = own_ballot(node, m->ballot, m->slot);
+	u64 slot;
+
+	for (slot = m->slot; slot <= m->echo; slot++)
+		if (!model_slot(node->sim, slot)->chosen &&
+		    highest_accepted(node, slot, m->ballot) < m->number)
+			sim_fail(node->sim, "rule 4: n%u does not hold slot %llu at %llu.%u",
+				 node->id, (ull)slot, BALLOT(m->number));
+	b->held_ballot = m->number;
+	b->held_last = m->echo;
+}
+
+/* A promise omits a slot only if nothing was accepted there above what the candidate holds. */
+static void reports_nothing(struct node *node, const struct ballot_model *b, u64 end)
 {
 	for (; node->answer_next < end; node->answer_next++)
-		if (highest_accepted(node, node->answer_next, ballot))
+		if (highest_accepted(node, node->answer_next, b->ballot) >
+		    (node->answer_next <= b->held_last ? b->held_ballot : 0))
 			sim_fail(node->sim, "rule 1: n%u promises %llu.%u and leaves out slot %llu, which it accepted",
-				 node->id, BALLOT(ballot), (ull)node->answer_next);
+				 node->id, BALLOT(b->ballot), (ull)node->answer_next);
 }
 
 static void say_report(struct node *node, u64 ballot, const struct paxos_item *item)
@@ -158,12 +174,12 @@ static void say_promise(struct node *node, const struct paxos_message *m)
 	}
 	while (paxos_message_next(m, &cursor, &item)) {
 		say_report(node, m->ballot, &item);
-		reports_nothing(node, m->ballot, item.slot);
+		reports_nothing(node, b, item.slot);
 		node->answer_next = port_max(node->answer_next, item.slot + 1);
 	}
 	if (m->index + 1 < m->count)
 		return;
-	reports_nothing(node, m->ballot, node->sim->model.voted + 1);
+	reports_nothing(node, b, node->sim->model.voted + 1);
 	*promised = *promised ? port_min(*promised, m->slot) : m->slot;
 }
 
@@ -354,7 +370,7 @@ void model_send(struct node *node, const struct paxos_message *m)
 		wants_to_lead(node, m->ballot);
 		break;
 	case PAXOS_PREPARE:
-		own_ballot(node, m->ballot, m->slot);
+		say_prepare(node, m);
 		break;
 	case PAXOS_ACCEPT:
 		say_accept(node, m);
