@@ -183,6 +183,10 @@ def etcd_beside(view: View, scenario: str) -> View:
     return View(view.results, scenario, "etcd")
 
 
+def over_etcd(view: View, case: str, figure: str) -> Series:
+    return view(case, figure) / etcd_beside(view, view.scenario)(case, figure)
+
+
 def tuned(view: View) -> View:
     """TCP's settings do not affect paxos.ko, so its figures are those of "far"."""
     return view._replace(scenario="far") if view.system == "paxos" else view
@@ -294,7 +298,8 @@ ROWS = [
     Row("route", "The same until 4 MiB per round trip", trips_until_half_window),
     Row("crash-far", "Pause after a crash with a full window, long link / election timeout",
         lambda v: v("pause", "pause_ms") / FAR_ELECTION_MS, at_most=round(WORSE * OLD_CRASH_FAR, 2)),
-    Row("crash-thin", "The same at 10 Mbit/s",
+    Row("crash-far", "The same / etcd", lambda v: over_etcd(v, "pause", "pause_ms"), at_most=1),
+    Row("crash-thin", "Pause after such a crash at 10 Mbit/s / election timeout",
         lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=round(WORSE * OLD_CRASH_THIN, 2)),
     Row("disk-writes", "MB/s on disks that take 20 ms; paxos.ko has no key", large_megabytes_per_s,
         at_least=round(3.5 * OLD_DISK_MB_PER_S, 2)),
