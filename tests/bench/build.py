@@ -39,8 +39,7 @@ def peer_files(system: str) -> Files:
         return {BENCH / "build/raft": "/bench/raft"}
     if system == "etcd":
         etcd = pathlib.Path(tool(BENCH / "peers/etcd.sh"))
-        return {etcd: "/bench/etcd", etcd.with_name("etcdctl"): "/bench/etcdctl",
-                pathlib.Path("/sbin/mke2fs"): "/bench/mke2fs"}
+        return {etcd: "/bench/etcd", etcd.with_name("etcdctl"): "/bench/etcdctl"}
     return {}
 
 
@@ -73,6 +72,7 @@ def guest_options(module: pathlib.Path, others: Files,
         BENCH / "peers/measure.sh": "/bench/peers.sh",
         USERSPACE / "paxosctl/paxosctl": "/bin/paxosctl",
         TESTS / "selftests": "/selftests",
+        pathlib.Path("/sbin/mke2fs"): "/bench/mke2fs",
     }
     # A released module, given with --module, has no locks.
     if (module / "paxos_lock.ko").exists():

@@ -66,6 +66,8 @@ SCENARIOS = {
     "disk-writes": {"paxos": 2, "etcd": 2},
     "disk-reads": {"paxos": 2},
     "trim": {"paxos": 1},
+    "snapshot": {"paxos": 1, "etcd": 1},
+    "restart": {"paxos": 1},
     "all-lossy": {"paxos": 1},
     "catch-up": {"paxos": 3},
     "sweep": {"paxos": 2},
@@ -226,6 +228,11 @@ def trips_until_half_window(view: View) -> Series:
     return trips_until(view, FULL_WINDOW_VALUES / 2)
 
 
+def slowest_restart(view: View, case: str, figure: str = "ms") -> Series:
+    """The samples are the phases of a save cycle, and not repetitions."""
+    return Series([max(zip(view(case, "ms").values, view(case, figure).values))[1]])
+
+
 def over_raft(view: View, depth: int) -> Series:
     theirs = View(view.results, "raft", "raft")(f"depth {depth}", "each_us")
     return theirs / view.load("netlink", depth, setting="plain")
@@ -313,6 +320,19 @@ ROWS = [
     Row("trim", "The same without a key", lambda v: v("64 MiB, no key", "max_ms"), at_most=50),
     Row("trim", "The same without a key, journal of 640 MiB",
         lambda v: v("640 MiB, no key", "max_ms"), at_most=50),
+    Row("snapshot", "p99.9 across snapshots and trims (etcd: a compaction), ms",
+        lambda v: v("leader", "p999_ms")),
+    Row("snapshot", "The same / etcd", lambda v: over_etcd(v, "leader", "p999_ms"), at_most=0.5),
+    Row("snapshot", "Longest commit of that load, ms", lambda v: v("leader", "max_ms")),
+    Row("snapshot", "CPU busy meanwhile, %", lambda v: v("leader", "busy_percent")),
+    Row("restart", "Slowest restart of a lone node and its program after 800 MB of values, s",
+        lambda v: slowest_restart(v, "800 MB") / 1000, at_most=3),
+    Row("restart", "The same / after 80 MB",
+        lambda v: slowest_restart(v, "800 MB") / slowest_restart(v, "80 MB"), at_most=1.5),
+    Row("restart", "Log that the node reads in that restart, MiB",
+        lambda v: slowest_restart(v, "800 MB", "log_kib") / 1024),
+    Row("restart", "Log that the program applies in that restart, MiB",
+        lambda v: slowest_restart(v, "800 MB", "unsaved_kib") / 1024),
     *slow_follower("slow-disk", "A follower with a slow disk"),
     *slow_follower("slow-link", "A follower on a slow link"),
     *slow_follower("slow-sender", "The same, queue on the sender"),

@@ -4,20 +4,34 @@
 # libpaxos, with a directory, compared with raw netlink.  Every load gets a new group, whose journal
 # stays less than half full.
 
-# through CASE CLIENT REPLICAS OPTION...: a load on the leader.  If REPLICAS is "replicas", the
-# program also applies the values on both followers.
-through() {
-	local i replicas=()
-	rm -rf /tmp/state?
-	[ "$3" != replicas ] || for i in "$follower" "$other"; do
-		nsenter --net="/run/netns/n$i" loadgen library -D "/tmp/state$i" -d 0 &
+# Node N's directory is $states followed by N.
+states=/tmp/state
+replicas=()
+
+start_replicas() { # node...
+	local i
+	for i; do
+		nsenter --net="/run/netns/n$i" loadgen library -D "$states$i" -d 0 -t 3600000 &
 		replicas+=($!)
 	done
-	at "$leader" loadgen "$2" -D "/tmp/state$leader" "${@:4}" -k "$repetitions" | record "$1"
+}
+
+stop_replicas() {
+	local i
 	for i in "${replicas[@]}"; do
 		kill -9 "$i"
 		wait "$i" 2>/dev/null || true
 	done
+	replicas=()
+}
+
+# through CASE CLIENT REPLICAS OPTION...: a load on the leader.  If REPLICAS is "replicas", the
+# program also applies the values on both followers.
+through() {
+	rm -rf "$states"?
+	[ "$3" != replicas ] || start_replicas "$follower" "$other"
+	at "$leader" loadgen "$2" -D "$states$leader" "${@:4}" -k "$repetitions" | record "$1"
+	stop_replicas
 	end
 }
 

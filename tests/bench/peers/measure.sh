@@ -6,6 +6,11 @@
 etcd_storage=tmpfs
 etcd_timing=
 
+mount_ext4() { # device directory
+	/bench/mke2fs -q -F -t ext4 -b 4096 -E nodiscard,lazy_journal_init=1 "$1" >&2 &&
+		mount -t ext4 -o noinit_itable "$1" "$2"
+}
+
 mount_data() { # tmpfs|ext4
 	local i
 	for i in 1 2 3; do
@@ -13,9 +18,7 @@ mount_data() { # tmpfs|ext4
 		if [ "$1" = tmpfs ]; then
 			mount -t tmpfs data "/data/$i"
 		else
-			/bench/mke2fs -q -F -t ext4 -b 4096 -E nodiscard,lazy_journal_init=1 \
-				"$(disk_of $i)" >&2 &&
-				mount -t ext4 -o noinit_itable "$(disk_of $i)" "/data/$i"
+			mount_ext4 "$(disk_of $i)" "/data/$i"
 		fi || return
 	done
 }
@@ -36,11 +39,11 @@ raft() { # entries in a call, calls
 	unmount_data
 }
 
-etcd_call() { # node, method of the Maintenance service, JSON
-	at "$1" wget -q -O - --post-data "$3" "http://10.1.0.$1:2379/v3/maintenance/$2"
+etcd_call() { # node, service and method, JSON
+	at "$1" wget -q -O - --post-data "$3" "http://10.1.0.$1:2379/v3/$2"
 }
 
-etcd_status() { etcd_call "$1" status '{}' 2>/dev/null; }
+etcd_status() { etcd_call "$1" maintenance/status '{}' 2>/dev/null; }
 
 # Peer TLS, and by default etcd's own timeouts.  The client's connection is local, and not encrypted.
 spawn_etcd() { # node
@@ -89,7 +92,7 @@ etcd_id() {
 }
 
 etcd_transfer() {
-	etcd_call "$1" transfer-leadership "{\"targetID\":\"$(etcd_id "$2")\"}" >/dev/null
+	etcd_call "$1" maintenance/transfer-leadership "{\"targetID\":\"$(etcd_id "$2")\"}" >/dev/null
 }
 
 etcd_stop() {
