@@ -68,6 +68,8 @@ SCENARIOS = {
     "trim": {"paxos": 1},
     "snapshot": {"paxos": 1, "etcd": 1},
     "restart": {"paxos": 1},
+    "learners": {"paxos": 3},
+    "readers": {"paxos": 3},
     "all-lossy": {"paxos": 1},
     "catch-up": {"paxos": 3},
     "sweep": {"paxos": 2},
@@ -233,6 +235,10 @@ def slowest_restart(view: View, case: str, figure: str = "ms") -> Series:
     return Series([max(zip(view(case, "ms").values, view(case, figure).values))[1]])
 
 
+def idle_megabytes_per_s(view: View) -> Series:
+    return Series([sum(view("idle", "bytes").values) / sum(view("idle", "us").values)])
+
+
 def over_raft(view: View, depth: int) -> Series:
     theirs = View(view.results, "raft", "raft")(f"depth {depth}", "each_us")
     return theirs / view.load("netlink", depth, setting="plain")
@@ -333,6 +339,13 @@ ROWS = [
         lambda v: slowest_restart(v, "800 MB", "log_kib") / 1024),
     Row("restart", "Log that the program applies in that restart, MiB",
         lambda v: slowest_restart(v, "800 MB", "unsaved_kib") / 1024),
+    Row("learners", "Median commit with 24 learners / without, leader at 50 Mbit/s",
+        lambda v: v.ratio("24 learners", "alone", "p50_ms"), at_most=2),
+    Row("learners", "Idle traffic of the 27 nodes, MB/s", idle_megabytes_per_s, at_most=0.4),
+    Row("readers", "Median commit beside 63 idle groups with 1,000 waiting readers / alone",
+        lambda v: v.ratio("1,000 readers", "alone", "p50_ms"), at_most=1.2),
+    Row("readers", "The same on RAM disks",
+        lambda v: v.ratio("1,000 readers, RAM", "alone, RAM", "p50_ms"), at_most=1.2),
     *slow_follower("slow-disk", "A follower with a slow disk"),
     *slow_follower("slow-link", "A follower on a slow link"),
     *slow_follower("slow-sender", "The same, queue on the sender"),

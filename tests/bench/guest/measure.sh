@@ -9,7 +9,7 @@
 cd /selftests || exit
 . ./lib.sh
 for file in paxos peers links cost failover loss slow unfit host library machine locks far disk \
-	scale; do
+	scale bystanders; do
 	# shellcheck disable=SC1090 # checked separately
 	. "/bench/$file.sh"
 done
@@ -17,6 +17,7 @@ done
 system=paxos
 repetitions=1
 disks=/dev/ram
+hosts=6
 
 disk_of() { echo "$disks$(($1 - 1))"; }
 
@@ -24,7 +25,7 @@ prepare() {
 	# A real host has hardware checksums loaded.
 	modprobe -r libcrc32c && modprobe crc32c-intel && modprobe libcrc32c &&
 		insmod /paxos.ko && insmod /paxos_bench.ko &&
-		modprobe brd rd_nr=32 rd_size=524288 && network_up 6 && touch /tmp/prepared
+		modprobe brd rd_nr=66 rd_size=524288 && network_up $hosts && touch /tmp/prepared
 }
 
 # by_system PAXOS ETCD: etcd needs ten times the CPU time per request, so it gets fewer of them.

@@ -1,56 +1,25 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# Three voters and 24 learners: their idle traffic, and the commit latency when the leader's link
-# could not carry a copy of each value for every learner.  Run it in virtual time.
+# Three voters and 24 learners: failure detection, the feed of the learners, their requests and a
+# promotion.  Run it in virtual time.
 
-members=27
+. ./bystanders.sh
 [ -e /sys/module/paxos ] || insmod /paxos.ko
 rmmod brd 2>/dev/null
-modprobe brd rd_nr=$members rd_size=16400
+modprobe brd rd_nr="$members" rd_size=16400
 disk_of() { echo "/dev/ram$(($1 - 1))"; }
 
-figure() { echo "# $*" | tee -a /tmp/figures; }
-sent_bytes() { awk '{ s += $1 } END { printf "%.0f", s }' /sys/class/net/v*/statistics/rx_bytes; }
-
-start_voters() {
-	network_up $members && format_disks 3 && start_cluster 3 || return
-	[ "$(leader 1)" = 1 ] || px 1 leader transfer kv 1
-}
-
-# The learners start last, so that the changes are not sent to each of them one by one.
-add_learners() {
-	local i cluster
-	cluster=$(field 1 cluster) || return
-	for ((i = 4; i <= members; i++)); do
-		paxosctl format "$(disk_of $i)" --cluster "$cluster" --node $i --join --force >/dev/null &&
-			start_node $i 3 && px 1 -t 30 member add kv $i "$(address $i)" && stop_node $i || return
-	done
-	for ((i = 4; i <= members; i++)); do
-		start_node $i 3 || return
-	done
-	all_have "$(chosen 1)" 30
-}
-
-all_have() { # slot seconds
-	local i
-	for ((i = members; i > 1; i--)); do
-		px $i -t "$2" wait kv chosen "$1" >/dev/null || return
-	done
-}
+start_voters() { network_up 3 && format_disks 3 && start_cluster 3 && lead_from_1; }
 
 healthy_peers() { px "$1" -j status kv | grep -o '"health":"ok"' | wc -l; } # node
 sees_all() { is $((members - 1)) healthy_peers "$1"; } # node
 
 # The window covers one interval of the quiet pairs' HELLOs.
-idle_traffic_is_low() {
-	local before rate
+idle_nodes_stay_healthy() {
 	sleep 3
-	watch $members && before=$(sent_bytes) && sleep 16 || return
-	rate=$((($(sent_bytes) - before) / 16))
+	watch "$members" && sleep 16 || return
 	watch_off
-	figure "$members idle nodes send $rate bytes a second"
-	lacks 'unreachable|catch-up' cat "$watched" && sees_all $members &&
-		sees_all 2 && ((rate <= 400000))
+	lacks 'unreachable|catch-up' cat "$watched" && sees_all "$members" && sees_all 2
 }
 
 failure_is_noticed() {
@@ -58,23 +27,18 @@ failure_is_noticed() {
 		is ok health 4 6 && plug_in 5 && comes_true 5 sees_all 4
 }
 
-# Print the median commit in microseconds.  The client stands in for one with a CPU of its own.
-median_us() {
-	local json
-	at 1 tc qdisc add dev eth0 root tbf rate 50mbit burst 32k limit 1500k || return
-	json=$(at 1 chrt -f 2 paxosctl -j -t 30 bench kv --size 1024 --rate 400 --seconds 2)
-	at 1 tc qdisc del dev eth0 root
-	echo "$json" >&2
-	is 800 json_value chosen "$json" >&2 && json_value p50 "$json"
-}
+sent_by_leader() { cat /sys/class/net/v1/statistics/rx_bytes; }
 
-commits_are_not_slowed() {
-	local alone beside lag
-	alone=$(</tmp/alone) && beside=$(median_us) || return
-	lag=$(($(chosen 1) - $(chosen $members)))
-	figure "the median commit takes $alone us without learners, and $beside us with them;" \
-		"afterwards a learner lacks $lag slots"
-	((${beside%.*} <= 2 * ${alone%.*} && lag <= 40)) && all_have "$(chosen 1)" 0.1
+# The two followers need a copy of each value.  Headers and HELLOs may take as much again.
+followers_feed_learners() {
+	local before json copies lag
+	before=$(sent_by_leader)
+	json=$(on_thin_leader at 1 chrt -f 2 paxosctl -j -t 30 bench kv --size 1024 --rate 400 \
+		--seconds 2) && is 800 json_value chosen "$json" || return
+	lag=$(($(chosen 1) - $(chosen "$members")))
+	copies=$((($(sent_by_leader) - before) / (800 * 1024)))
+	echo "the leader sent $copies times the values' bytes; a learner lacks $lag slots"
+	((copies <= 4 && lag <= 40)) && all_have "$(chosen 1)" 0.1
 }
 
 requests_succeed() { # learner
@@ -105,7 +69,7 @@ logs_agree() {
 	local last first
 	last=$(chosen 6) && first=$(log_sum 1 $((last - 400)) "$last") &&
 		is "$first" log_sum 4 $((last - 400)) "$last" &&
-		is "$first" log_sum $members $((last - 400)) "$last"
+		is "$first" log_sum "$members" $((last - 400)) "$last"
 }
 
 stop_all() {
@@ -116,16 +80,13 @@ stop_all() {
 }
 
 ok "three voters" start_voters
-ok "their commits are measured" eval 'median_us >/tmp/alone'
-ok "24 learners join" add_learners
-ok "the idle group sends at most 0.4 MB/s, and every node stays healthy" idle_traffic_is_low
+ok "24 learners join" add_learners 16M
+ok "every node of the idle group stays healthy" idle_nodes_stay_healthy
 ok "nodes that exchange few HELLOs notice a failure in two seconds" failure_is_noticed
-ok "the learners at most double the median commit, and keep up" commits_are_not_slowed
-ok "a learner reads and proposes" requests_succeed $members
+ok "the learners keep up, although the leader sends them no values" followers_feed_learners
+ok "a learner reads and proposes" requests_succeed "$members"
 ok "the learners of a failed follower continue" follower_fails
 ok "a promoted learner votes" promoted_learner_votes
 ok "the learners have the leader's log" logs_agree
 ok "the nodes stop" stop_all
 ok "the kernel has not warned" no_warning
-cat /tmp/figures
-rm /tmp/figures
