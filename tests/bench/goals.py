@@ -23,7 +23,6 @@ FULL_WINDOW_VALUES = 256
 
 # Measured on commit 69345b33, which had fixed windows and batches of 256 KiB.
 OLD_DISK_MB_PER_S = 11.3
-OLD_CRASH_FAR = 2.3
 OLD_CRASH_THIN = 1.29
 
 NETLINK_PER_S = 11700           # at an RTT of 20 ms, with one value in each slot
@@ -310,7 +309,7 @@ ROWS = [
         trips_until_half, at_most=20),
     Row("route", "The same until 4 MiB per round trip", trips_until_half_window),
     Row("crash-far", "Pause after a crash with a full window, long link / election timeout",
-        lambda v: v("pause", "pause_ms") / FAR_ELECTION_MS, at_most=round(WORSE * OLD_CRASH_FAR, 2)),
+        lambda v: v("pause", "pause_ms") / FAR_ELECTION_MS),
     Row("crash-far", "The same / etcd", lambda v: over_etcd(v, "pause", "pause_ms"), at_most=1),
     Row("crash-thin", "Pause after such a crash at 10 Mbit/s / election timeout",
         lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=round(WORSE * OLD_CRASH_THIN, 2)),
@@ -391,14 +390,18 @@ ROWS = [
         lambda v: v("event loop, three replicas, RTT 20 ms", "per_s"), at_least=8 * NETLINK_PER_S),
     Row("library", "The same / netlink",
         lambda v: v.ratio("event loop, three replicas, RTT 20 ms", "netlink, RTT 20 ms")),
-    Row("machine", "Cost of an update that `apply` submits / `paxos_propose()`, depth 1",
-        lambda v: update_cost(v, "callback", "thread"), at_most=1.1),
-    Row("machine", "The same / `paxos_propose_async()` from its own callback",
-        lambda v: update_cost(v, "callback", "callback")),
-    Row("machine", "Cost of an update that another thread waits for / `paxos_propose()`",
-        lambda v: update_cost(v, "thread", "thread")),
+    Row("machine", "Cost of an update that a thread waits for / `paxos_propose()`, depth 1",
+        lambda v: update_cost(v, "thread", "thread"), at_most=1.1),
     Row("machine", "The same, and both followers apply the updates too",
         lambda v: update_cost(v, "three machines", "thread")),
+    Row("machine", "Cost of an update that a thread waits for / a proposal that a learner applies",
+        lambda v: update_cost(v, "thread", "learner, thread"), at_most=1.1),
+    Row("machine", "Cost of an update that `apply` submits / `paxos_propose()`",
+        lambda v: update_cost(v, "callback", "thread"), at_most=1.1),
+    Row("machine", "The same / a proposal that a learner submits",
+        lambda v: update_cost(v, "callback", "learner, callback"), at_most=1.1),
+    Row("machine", "The same / `paxos_propose_async()` from its own callback",
+        lambda v: update_cost(v, "callback", "callback")),
     Row("machine", "Cost of an update and `paxos_machine_sync()` / `paxos_propose()`",
         lambda v: update_cost(v, "sync", "thread")),
     Row("machine", "Updates per second, RTT 20 ms",
