@@ -191,6 +191,62 @@ CASE(verify_a_lone_host_sees_which_peer_was_refused)
 	restart_alone_after_a_refusal(true);
 }
 
+static void close_three_servers(void)
+{
+	start_servers(3, true);
+	compare();
+	host_close(a);
+	host_close(b);
+	host_close(c);
+}
+
+/* The damaged host answers before the correct one does. */
+CASE(verify_a_lone_host_waits_for_the_host_that_agrees)
+{
+	close_three_servers();
+	start(a);
+	a->stalled_us = time_us + SECOND;
+	c->flags = 0;
+	start(c);
+	c->stalled_us = time_us + 4 * SECOND;
+	b->storage.damage = 1;
+	expect(host_open(b), 0);
+	world_run(8 * SECOND);
+	expect(b->error, -EILSEQ);
+	expect(a->error, 0);
+}
+
+CASE(verify_a_lone_host_does_not_wait_for_a_hung_one)
+{
+	close_three_servers();
+	a->storage.damage = 1;
+	start(a);
+	a->stalled_us = time_us + SECOND;
+	c->flags = 0;
+	start(c);
+	c->stalled_us = UINT64_MAX;
+	expect(host_open(b), 0);
+	world_run(15 * SECOND);
+	expect(a->error, -EILSEQ);
+}
+
+/* Two hosts have stopped each other, and the damaged one is restarted first. */
+CASE(verify_a_lone_host_sees_every_peer_that_was_refused)
+{
+	close_three_servers();
+	a->storage.damage = 1;
+	start(b);
+	expect(host_open(a), 0);
+	await(a->error && b->error);
+	host_close(a);
+	host_close(b);
+	start(c);
+	expect(host_open(a), 0);
+	await(a->error);
+	world_run(3 * SECOND);
+	expect(c->error, 0);
+}
+
 CASE(verify_a_repaired_storage_is_served_again)
 {
 	start_servers(2, true);

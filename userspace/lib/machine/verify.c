@@ -35,7 +35,6 @@ struct tally {
 	unsigned int same, against;
 	uint16_t rival;
 	bool discredited;	/* a host that differs was refused at an earlier start */
-	uint16_t refused;	/* a node that reports a refusal, whether or not it took part */
 	unsigned int witnesses;	/* programs that could answer a marker */
 	unsigned int ready;	/* of those, the ones that are not starting */
 	unsigned int awaited;	/* of those, the ones that may still answer */
@@ -212,9 +211,6 @@ static struct tally count(const struct paxos *paxos)
 			tally.rival = at->node;
 			tally.discredited |= !!strstr(report->error, REFUSED_BEFORE);
 		}
-		if (report &&
-		    (strstr(report->error, REFUSED_NOW) || strstr(report->error, REFUSED_BEFORE)))
-			tally.refused = at->node;
 		if (is_witness(at)) {
 			tally.witnesses++;
 			tally.ready += report->ready;
@@ -249,12 +245,37 @@ static void judge(struct paxos *paxos, const struct tally *tally, bool refuse)
 		store_record(paxos);
 }
 
+/* Note the peers that have been refused by now, whether or not they took part in a comparison. */
+static void note_refusals(struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	struct doubt *doubt = &paxos->verify.doubt;
+
+	doubt->refusals = 0;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
+		const struct ipc_claim *program = reporter_find(at, MACHINE_NAME);
+		const char *error = program ? program->report.error : "";
+
+		if (at->node == paxos->verify.last.rival || strstr(error, REFUSED_NOW) ||
+		    strstr(error, REFUSED_BEFORE))
+			doubt->refused[doubt->refusals++] = at->node;
+	}
+}
+
+static bool was_refused(const struct doubt *doubt, uint16_t node)
+{
+	for (unsigned int i = 0; i < doubt->refusals; i++)
+		if (doubt->refused[i] == node)
+			return true;
+	return false;
+}
+
 static void conclude(struct paxos *paxos)
 {
 	const struct comparison *last = &paxos->verify.last;
 
 	enter(paxos, VERIFY_IDLE);
-	paxos->verify.doubt.refused = last->rival ?: count(paxos).refused;
+	note_refusals(paxos);
 	if (!last->refused || !checks_storage(paxos))
 		return;
 	machine_report(paxos);
@@ -321,11 +342,16 @@ static void await_answers(struct paxos *paxos)
 /* Being served first must not let a state that nobody has confirmed win a tie. */
 static void watch(struct paxos *paxos)
 {
-	const struct doubt *doubt = &paxos->verify.doubt;
+	struct doubt *doubt = &paxos->verify.doubt;
 	struct tally tally = count(paxos);
 	bool refuse = checks_storage(paxos) && doubt->digested &&
-		      tally.against > tally.same + (tally.rival == doubt->refused);
+		      tally.against > tally.same + was_refused(doubt, tally.rival);
 
+	/* The first answer may be the wrong one, so wait for the hosts that could outvote it. */
+	if (refuse && !doubt->deadline_us)
+		doubt->deadline_us = paxos->now_us + ANSWER_US;
+	if (tally.against <= tally.same + tally.awaited && paxos->now_us < doubt->deadline_us)
+		refuse = false;
 	judge(paxos, &tally, refuse);
 	if (refuse)
 		conclude(paxos);

@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <linux/paxos.h>
+
 struct paxos;
 
 /* The last comparison.  It is kept in the directory, so a restart does not hide a difference. */
@@ -31,7 +33,9 @@ struct doubt {
 	bool exists;
 	bool digested;		/* the last comparison was of this state */
 	bool unasked;		/* it is served because no other program was running */
-	uint16_t refused;	/* a node that had been refused when it was first served; 0: none */
+	uint64_t deadline_us;	/* for further answers, once a host has contradicted it */
+	unsigned int refusals;	/* peers that had been refused when it was first served */
+	uint16_t refused[PAXOS_NODES_MAX];
 };
 
 struct verify {
