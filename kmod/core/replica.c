@@ -364,7 +364,7 @@ static void on_message(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		paxos_on_forward(r, m, fx);
 		break;
 	case PAXOS_LEARN:
-		paxos_on_learn(r, m, from);
+		paxos_on_learn(r, m, hdr->message, from);
 		break;
 	case PAXOS_LEARNT:
 		r->peer[from].unanswered_us = 0;

@@ -243,6 +243,7 @@ struct paxos_fetch {
 struct paxos_feed {
 	u64 next, last;			/* the remaining slots; @last may be PAXOS_LEARN_ALL */
 	u32 bytes;			/* sent from memory on a path without a window */
+	u32 request;			/* number of the LEARN that began it; 0: none */
 	bool reading;			/* the caller is reading its journal from @next on */
 	bool announced;			/* the commit index was sent after the last ACCEPT */
 };
@@ -394,7 +395,7 @@ void paxos_feed_end(struct paxos_replica *r, unsigned int member);
 void paxos_feed_forget_member(struct paxos_replica *r, unsigned int member);
 void paxos_feed_on_hello(struct paxos_replica *r, u8 from);
 void paxos_feed_tick(struct paxos_replica *r);
-void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u32 message, u8 from);
 void paxos_feed_backlogged(struct paxos_replica *r);
 void paxos_feed_flush(struct paxos_replica *r, struct paxos_effects *fx);
 

@@ -22,6 +22,8 @@
 
 /* A subscriber's batch does not wait for the tick once it has this many slots. */
 #define BATCH_SLOTS	(PAXOS_WINDOW / 4)
+/* A LEARN that seems late by more messages than this is new, and the numbers have wrapped. */
+#define LATE_MAX	65536u
 
 static void begin_feed(struct paxos_replica *r, u8 to, u64 from, u64 last)
 {
@@ -97,18 +99,26 @@ void paxos_feed_tick(struct paxos_replica *r)
 	feed_subscribers(r);
 }
 
-/* A peer requests the slots from @m->slot on.  The request replaces its current feed. */
-void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+/*
+ * A peer requests the slots from @m->slot on, in its message number @message.  The request replaces
+ * its current feed, unless a newer one began that: a retransmitted LEARN may arrive late.
+ */
+void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u32 message, u8 from)
 {
 	bool reliable = paxos_reliable(&r->paths, from);
 	u64 count = port_min(m->number, reliable ? PAXOS_SLOT_LIMIT : PAXOS_LEARN_SLOTS);
+	struct paxos_feed *feed = &r->feeds.feed[from];
 
+	if (r->feeds.active & paxos_bit(from) && feed->request &&
+	    feed->request - message < LATE_MAX)
+		return;
 	if (!m->slot || !count)
 		paxos_feed_end(r, from);
 	else if (reliable && m->number == PAXOS_LEARN_ALL)
 		begin_feed(r, from, m->slot, PAXOS_LEARN_ALL);
 	else
 		begin_feed(r, from, m->slot, m->slot + count - 1);
+	feed->request = message;
 }
 
 /* Before the leader proposes: start a feed at the next slot for each backlogged peer. */

@@ -255,6 +255,29 @@ static void a_newer_request_replaces_a_feed(struct kunit *test)
 	expect_live(lab);
 }
 
+/* How many slots does C get if it asks for all in message @all, and then for two in @two? */
+static u32 fed_after(struct lab *lab, u32 all, u32 two)
+{
+	struct paxos_message m = { .type = PAXOS_LEARN, .slot = 1, .number = PAXOS_LEARN_ALL };
+	struct paxos_replica *r = lab->node[A].replica;
+
+	paxos_on_learn(r, &m, all, C);
+	m.number = 2;
+	paxos_on_learn(r, &m, two, C);
+	lab_tick(lab, A, 1);
+	return read_stream(lab, 1).learnt;
+}
+
+static void a_late_request_does_not_replace_a_feed(struct kunit *test)
+{
+	struct lab *lab = leader(test, 10);
+
+	KUNIT_EXPECT_EQ(test, fed_after(lab, 20, 19), 10);
+	KUNIT_EXPECT_EQ(test, fed_after(lab, 1, ~0u), 10);
+	KUNIT_EXPECT_EQ(test, fed_after(lab, 20, 21), 2);
+	KUNIT_EXPECT_EQ(test, fed_after(lab, 20, 0xc0000000), 2);
+}
+
 static void a_feed_skips_what_the_peer_got_elsewhere(struct kunit *test)
 {
 	struct paxos_message ack = { .type = PAXOS_HEARTBEAT_ACK, .commit = 7, .echo = 1 };
@@ -414,6 +437,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_peer_without_acks_gets_a_bounded_range),
 	KUNIT_CASE(old_slots_come_from_the_journal),
 	KUNIT_CASE(a_newer_request_replaces_a_feed),
+	KUNIT_CASE(a_late_request_does_not_replace_a_feed),
 	KUNIT_CASE(a_feed_skips_what_the_peer_got_elsewhere),
 	KUNIT_CASE(a_feed_ends_when_its_peer_is_silent),
 	KUNIT_CASE(a_feed_ends_when_its_peer_restarts),
