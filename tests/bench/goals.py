@@ -50,7 +50,7 @@ SCENARIOS = {
     "loss": {"paxos": 3, "etcd": 2},
     "tail": {"paxos": 3, "etcd": 2},
     "lan-loss": {"paxos": 3, "etcd": 2},
-    "slow-disk": {"paxos": 3, "etcd": 3},
+    "slow-disk": {"paxos": 7, "etcd": 3},
     "slow-leader": {"paxos": 3, "etcd": 2},
     "bad-link": {"paxos": 1, "etcd": 1},
     "far": {"paxos": 2, "etcd": 2},
@@ -70,10 +70,10 @@ SCENARIOS = {
     "learners": {"paxos": 3},
     "readers": {"paxos": 3},
     "all-lossy": {"paxos": 1},
-    "catch-up": {"paxos": 3},
+    "catch-up": {"paxos": 7},
     "sweep": {"paxos": 2},
     "depths": {"paxos": 1},
-    "sizes": {"paxos": 1},
+    "sizes": {"paxos": 5},
     "two": {"paxos": 3},
 }
 QUICK = {"quick": {"paxos": 1}}
