@@ -59,6 +59,8 @@ too_old_a_snapshot() {
 
 installs() {
 	px 3 -t 30 snapshot-installed kv "$(trim_point)" && px 3 -t 60 wait kv ready || return
+	# A node is ready before it has fetched the later slots.
+	px 3 -t 60 wait kv chosen "$(highest 2)" || return
 	is $(($(trim_point) + 1)) field 3 first &&
 		is 30 sh -c "ip netns exec n3 paxosctl learn kv --raw | grep -c '^since '" &&
 		px 3 -t 30 propose kv "back" && same_tails
