@@ -9,6 +9,7 @@
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
+#include <linux/jiffies.h>
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
 
@@ -28,15 +29,17 @@ struct call {
 	enum sm_lane lane;
 };
 
+/* Never 0. */
 static u64 now_ms(void)
 {
-	return div_u64(ktime_get_coarse_ns(), NSEC_PER_MSEC) + 1;
+	return jiffies64_to_msecs(get_jiffies_64());
 }
 
 static void free_machine(struct kref *refs)
 {
 	struct paxos_machine *machine = container_of(refs, struct paxos_machine, refs);
 
+	kfree(machine->spare);
 	vfree(machine->sm.shared.ring);
 	vfree(machine);
 }
@@ -81,6 +84,22 @@ bool paxos_driver_is_answered(const struct paxos_group *group)
 	return false;
 }
 
+static struct call *alloc_call(struct paxos_machine *machine)
+{
+	struct call *call = machine->spare;
+
+	machine->spare = NULL;
+	return call ? memset(call, 0, sizeof(*call)) : kzalloc(sizeof(*call), GFP_KERNEL);
+}
+
+static void free_call(struct paxos_machine *machine, struct call *call)
+{
+	if (machine->spare)
+		kfree(call);
+	else
+		machine->spare = call;
+}
+
 static void make_call(struct paxos_machine *machine, struct call *call)
 {
 	LIST_HEAD(requests);
@@ -102,13 +121,13 @@ static void make_call(struct paxos_machine *machine, struct call *call)
 static bool make_request(struct paxos_machine *machine)
 {
 	const struct sm_request *from = &machine->request;
-	struct call *call = kzalloc(sizeof(*call), GFP_KERNEL);
+	struct call *call = alloc_call(machine);
 	struct paxos_buf *buf = NULL;
 
 	if (call && from->length)
 		buf = paxos_buf_alloc(from->length, GFP_KERNEL);
 	if (!call || (from->length && !buf)) {
-		kfree(call);
+		free_call(machine, call);
 		sm_answer(&machine->sm, from->lane, -ENOMEM, 0, now_ms());
 		return false;
 	}
@@ -125,7 +144,7 @@ static bool make_request(struct paxos_machine *machine)
 /* The claim holds back no slots.  It outlasts a reboot, so that a missing module is reported. */
 static bool make_claim(struct paxos_machine *machine)
 {
-	struct call *call = kzalloc(sizeof(*call), GFP_KERNEL);
+	struct call *call = alloc_call(machine);
 
 	if (!call)
 		return false;
@@ -151,6 +170,13 @@ static bool make_requests(struct paxos_machine *machine)
 	return any;
 }
 
+static void take_input(struct paxos_machine *machine)
+{
+	spin_lock_irq(&machine->lock);
+	sm_take_input(&machine->sm);
+	spin_unlock_irq(&machine->lock);
+}
+
 /*
  * The engine of @group proposes a batch.  It must neither wait for a callback nor run one, so it
  * leaves the updates to the work item if the mutex is taken or anything else is needed first.
@@ -162,9 +188,7 @@ void paxos_driver_propose(struct paxos_machine *machine, const struct paxos_grou
 	bool made = false;
 
 	if (mutex_trylock(&machine->mutex)) {
-		spin_lock_irq(&machine->lock);
-		sm_take_updates(sm);
-		spin_unlock_irq(&machine->lock);
+		take_input(machine);
 		made = machine->at.group == group && sm_next_batch(sm, &machine->request) &&
 		       make_request(machine);
 		mutex_unlock(&machine->mutex);
@@ -186,7 +210,7 @@ static void take_answers(struct paxos_machine *machine)
 		if (call->request.kind != PAXOS_KIND_CLAIM_SET)
 			sm_answer(&machine->sm, call->lane, call->request.error, call->request.slot,
 				  now_ms());
-		kfree(call);
+		free_call(machine, call);
 	}
 }
 
@@ -319,6 +343,9 @@ static bool learn(struct paxos_machine *machine)
 					chosen.entry.value.length : 0);
 		if (!err)
 			paxos_buf_put(chosen.entry.value.buf);
+		/* The engine wakes the machine again for any later slot. */
+		if (!err && sm->next > READ_ONCE(group->link.announced))
+			more = false;
 		if (more && now_ms() >= end_ms)
 			break;
 	}
@@ -362,8 +389,8 @@ static void tell_group(struct paxos_machine *machine, const struct paxos_machine
 		report(machine, info);
 }
 
-/* Returns true if callers have added work.  Unless @running is set, they must wake the machine. */
-static bool exchange(struct paxos_machine *machine, bool running)
+/* Returns true if callers have added work.  From now on, they must wake the machine. */
+static bool exchange(struct paxos_machine *machine)
 {
 	struct sm_shared *shared = &machine->sm.shared;
 	bool more;
@@ -374,7 +401,7 @@ static bool exchange(struct paxos_machine *machine, bool running)
 		shared->info.error = machine->at.refusal;
 		shared->refusal = machine->at.refusal;
 	}
-	machine->running = running;
+	machine->running = false;
 	spin_unlock_irq(&machine->lock);
 	return more;
 }
@@ -389,9 +416,9 @@ static bool run(struct paxos_machine *machine)
 	more = machine->at.admitted && learn(machine);
 	if (machine->closed)
 		return false;
-	exchange(machine, true);
+	take_input(machine);
 	requests = make_requests(machine);
-	more |= exchange(machine, false);
+	more |= exchange(machine);
 	if (requests)
 		paxos_engine_wake(machine->at.group);
 	if (wq_has_sleeper(&machine->wait))

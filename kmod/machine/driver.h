@@ -42,6 +42,7 @@ struct paxos_machine {
 	struct paxos_machine_info told;	/* what the caller was last told */
 	struct sm sm;
 	struct sm_request request;
+	struct call *spare;		/* kept for the next request, or NULL */
 };
 
 void paxos_driver_run(struct work_struct *work);

@@ -97,7 +97,7 @@ void paxos_link_poll(struct paxos_group *group)
 		return;
 	if (group->viewed) {
 		update_view(group);
-	} else if (delivered == link->announced) {
+	} else if (delivered == link->announced || !READ_ONCE(link->machine)) {
 		return;
 	} else if (!READ_ONCE(link->eager)) {
 		answered = paxos_driver_is_answered(group);
@@ -106,7 +106,7 @@ void paxos_link_poll(struct paxos_group *group)
 			return;
 		}
 	}
-	link->announced = delivered;
+	WRITE_ONCE(link->announced, delivered);
 	link->woken_us = group->now_us;
 	if (!answered)
 		paxos_link_wake(link);

@@ -24,7 +24,7 @@ struct paxos_machine_link {
 	u64 trim;			/* see sm_trim_point() */
 
 	/* Under the engine lock. */
-	u64 announced;			/* the last slot that the machine was woken for */
+	u64 announced;			/* the last slot woken for; the machine also reads this */
 	u64 woken_us;
 	struct sm_checkpoint awaited;	/* see sm_follow_trims() */
 };

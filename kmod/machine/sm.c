@@ -305,20 +305,21 @@ static enum paxos_machine_phase phase_of(const struct sm *sm)
 	return PAXOS_MACHINE_READY;
 }
 
-void sm_take_updates(struct sm *sm)
+/* Take the new updates and reads. */
+void sm_take_input(struct sm *sm)
 {
 	sm->updates.end = sm->shared.end;
+	sm->wanted = sm->shared.wanted;
 }
 
-/* Take the new updates and reads, and publish the progress.  Returns true if there are new ones. */
+/* Take the input, and publish the progress.  Returns true if there was new input. */
 bool sm_exchange(struct sm *sm)
 {
 	const struct sm_flight *flight = &sm->flight[SM_LANE_UPDATES];
 	struct sm_shared *shared = &sm->shared;
 	bool more = sm->updates.end != shared->end || sm->wanted != shared->wanted;
 
-	sm_take_updates(sm);
-	sm->wanted = shared->wanted;
+	sm_take_input(sm);
 	if (sm->slot >= flight->slot)
 		sm->updates.answered = sm->updates.acknowledged - flight->count;
 	shared->start = sm->updates.acked;

@@ -193,7 +193,7 @@ static inline size_t sm_buffer_size(const struct paxos_machine_ops *ops)
 
 /* The interface.  The first three calls need the lock of @shared. */
 int sm_submit(struct sm_shared *shared, const void *value, size_t length);
-void sm_take_updates(struct sm *sm);
+void sm_take_input(struct sm *sm);
 bool sm_exchange(struct sm *sm);
 void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 nonce, u8 *ring,
 	     u8 *buffer);

@@ -19,9 +19,16 @@ if [ "$1" = seal ]; then
 	seal
 	exit
 fi
-find_roles
-fill_memory "$4"
+if [ "$1" = machine ]; then
+	{ stop_cluster "$nodes" && options="--kernel machine" begin 232M "$nodes" &&
+		set_machine "${!2}" 1 && in_kernel "${!2}" updates thread 1 150; } >&2
+else
+	find_roles
+	fill_memory "$4"
+fi
 case $1 in
+machine)
+	in_kernel "${!2}" updates thread 1 250 | record "$1" >/tmp/load & ;;
 paxos | library | blocking)
 	at "${!2}" loadgen "$1" -D "/tmp/state${!2}" -d "$3" -s "$4" -w 100 -t 150 |
 		record "$1" >/tmp/load & ;;

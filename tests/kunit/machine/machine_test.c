@@ -310,7 +310,7 @@ static void a_batch_alone_runs_no_callback(struct kunit *test)
 	want_checkpoint();
 	follow(a);
 	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "y", 1), 0);
-	sm_take_updates(&a->sm);
+	sm_take_input(&a->sm);
 	KUNIT_ASSERT_TRUE(test, sm_next_batch(&a->sm, request));
 	KUNIT_EXPECT_FALSE(test, sm_next_batch(&a->sm, request));
 	KUNIT_EXPECT_EQ(test, a->sm.checkpoints.own.size, 0u);

@@ -232,7 +232,7 @@ static void propose(struct driver *driver)
 	static struct sm_request request;
 
 	driver->link.submitted = false;
-	sm_take_updates(driver->sm);
+	sm_take_input(driver->sm);
 	if (!sm_next_batch(driver->sm, &request) || !make_request(driver, &request))
 		driver_wake(driver);
 }
@@ -281,7 +281,7 @@ static void run(struct driver *driver)
 		sm_look(sm, &link->view);
 	while (slots && learn(driver))
 		slots--;
-	sm_exchange(sm);
+	sm_take_input(sm);
 	while (sm_next(sm, now_ms(driver), &request))
 		make_request(driver, &request);
 	if (sm_exchange(sm) || !slots)
