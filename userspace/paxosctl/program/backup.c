@@ -21,8 +21,8 @@
 #include "../../lib/snapshot/store.h"
 #include "../cli/output.h"
 #include "../commands.h"
+#include "../procedure/file.h"
 #include "request.h"
-#include "target.h"
 
 #define AGAIN (-1)	/* in place of an exit status: the directory has a new snapshot */
 #define UNFINISHED_US 2000000	/* to wait for the rest of long values */
