@@ -1854,6 +1854,26 @@ attribute-sets:
           Present if it runs no application, and will soon need to trim more
           than any application has saved: one should save its state through this
           slot
+      -
+        name: given-address
+        type: binary
+        doc: >-
+          struct sockaddr_in or sockaddr_in6: the ADDRESS of PEER_ADD, which is
+          not used before it answers if another one works; absent if there is
+          none
+      -
+        name: recorded-address
+        type: binary
+        doc: >-
+          struct sockaddr_in or sockaddr_in6: its address in the configuration;
+          absent if there is none
+      -
+        name: recorded-up
+        type: u8
+        doc: >-
+          1 if a probe of RECORDED_ADDRESS was answered within the election
+          timeout. It is not probed while it is the only address, or equals
+          GIVEN_ADDRESS
   -
     name: event
     name-prefix: paxos-event-a-

@@ -148,6 +148,8 @@ static bool process_datagram(struct paxos_group *group, const u8 *data, u32 leng
 	}
 	if (in->hdr.type != PAXOS_MISSING)
 		return true;
+	if (same && in->message.number == PAXOS_ADDRESS_PROBE)
+		paxos_failover_on_probe(group, in->hdr.from, in->message.slot);
 	if (same && in->message.number == PAXOS_ADDRESS_PROBE_ACK)
 		paxos_failover_on_reply(group, in->hdr.from, in->message.slot);
 	else if (same)

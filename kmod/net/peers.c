@@ -5,7 +5,8 @@
  * A node can have an address from a user and one from the configuration.  The user's is preferred
  * for as long as the node responds there.  A node that was added or moved while this node was down
  * is also tried at the source address of its HELLOs, and so is a node whose port NAT has changed.
- * A user may also give a second address, on another network (failover.c).
+ * An address that works is kept until the one that replaces it has answered a probe.  A node may
+ * also have a second address, on another network.  failover.c sends the probes.
  *
  * Users and configurations identify nodes by id, and so does this table.  The core uses member
  * indices, which are reassigned as the configuration changes.  paxos_peers_collect() maps the table
@@ -37,14 +38,14 @@ static bool same_host(const struct paxos_address *a, const struct paxos_address 
 		a->in6.sin6_scope_id == b->in6.sin6_scope_id);
 }
 
-static bool same_address(const struct paxos_address *a, const struct paxos_address *b)
+bool paxos_address_equal(const struct paxos_address *a, const struct paxos_address *b)
 {
 	return same_host(a, b) && a->in.sin_port == b->in.sin_port;
 }
 
 /* Is @address on a host that a user or the configuration gives for @peer? */
-static bool is_known_host(const struct paxos_peer_address *peer,
-			  const struct paxos_address *address)
+bool paxos_peer_is_at_host(const struct paxos_peer_address *peer,
+			   const struct paxos_address *address)
 {
 	u32 i;
 
@@ -61,13 +62,23 @@ static bool is_known_host(const struct paxos_peer_address *peer,
 const struct paxos_address *paxos_peer_lasting_address(const struct paxos_peer_address *peer)
 {
 	const struct paxos_address *used = paxos_peer_address(peer);
-	const struct paxos_address *given = &peer->from[PAXOS_ADDRESS_GIVEN];
-	u32 source = used - peer->from;
+	u8 source = paxos_peer_source(peer);
 
 	if (source != PAXOS_ADDRESS_SECOND &&
-	    (source != PAXOS_ADDRESS_OBSERVED || !is_known_host(peer, used)))
+	    (source != PAXOS_ADDRESS_OBSERVED || !paxos_peer_is_at_host(peer, used)))
 		return used;
-	return given->sa.sa_family ? given : &peer->from[PAXOS_ADDRESS_CONFIGURED];
+	return &peer->from[paxos_peer_first(peer)];
+}
+
+/* Receiving from a node does not prove its address right: it must also receive from this node. */
+static bool is_up(const struct paxos_view *view, u16 node)
+{
+	u32 i;
+
+	for (i = 0; i < view->peers; i++)
+		if (view->peer[i].node == node)
+			return view->peer[i].up && !view->peer[i].one_way;
+	return false;
 }
 
 /* Send to @peer at its address from @source, beginning with the engine's next run. */
@@ -105,16 +116,33 @@ static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u1
 	return peer;
 }
 
+/*
+ * The addresses of @peer have changed.  If that would move the traffic away from @working, stay
+ * there until a probe is answered elsewhere.
+ */
+static void keep_working(struct paxos_peer_address *peer, const struct paxos_address *working)
+{
+	u8 source;
+
+	if (paxos_address_equal(paxos_peer_address(peer), working))
+		return;
+	for (source = 0; source < PAXOS_ADDRESS_PREVIOUS; source++)
+		if (paxos_address_equal(&peer->from[source], working))
+			break;
+	peer->from[source] = *working;
+	peer->turn = source;
+}
+
 static void replace_given(struct paxos_peer_address *peer, const struct paxos_address *first,
 			  const struct paxos_address *second)
 {
 	struct paxos_address *observed = &peer->from[PAXOS_ADDRESS_OBSERVED];
-	bool was_known = is_known_host(peer, observed);
+	bool was_known = paxos_peer_is_at_host(peer, observed);
 
 	peer->from[PAXOS_ADDRESS_GIVEN] = *first;
 	peer->from[PAXOS_ADDRESS_SECOND] = *second;
 	/* Another port of a host must not outlast the host's address. */
-	if (was_known && !is_known_host(peer, observed))
+	if (was_known && !paxos_peer_is_at_host(peer, observed))
 		*observed = no_address;
 }
 
@@ -145,15 +173,23 @@ int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_addr
 {
 	struct paxos_peers *peers = &group->peers;
 	struct paxos_peer_address *peer;
+	struct paxos_address used;
+	bool up;
 
+	spin_lock(&group->published.lock);
+	up = is_up(&group->published.view, node);
+	spin_unlock(&group->published.lock);
 	spin_lock(&peers->lock);
 	peer = find_or_add_peer(peers, node);
 	if (peer) {
+		used = *paxos_peer_address(peer);
 		replace_given(peer, address, second);
 		memset(peer->interface, 0, sizeof(peer->interface));
 		follow_interfaces(group, peer);
 		peer->turn = PAXOS_ADDRESS_GIVEN;
 		peer->failover = (struct paxos_failover) { .set_round = READ_ONCE(peers->round) };
+		if (up && used.sa.sa_family)
+			keep_working(peer, &used);
 	}
 	peers->changed = true;
 	spin_unlock(&peers->lock);
@@ -171,8 +207,10 @@ int paxos_peers_unset(struct paxos_group *group, u16 node)
 	spin_lock(&peers->lock);
 	peer = paxos_peers_find(peers, node);
 	given = peer && peer->from[PAXOS_ADDRESS_GIVEN].sa.sa_family;
-	if (given)
+	if (given) {
 		replace_given(peer, &no_address, &no_address);
+		peer->from[PAXOS_ADDRESS_PREVIOUS] = no_address;
+	}
 	peers->changed = true;
 	spin_unlock(&peers->lock);
 	paxos_engine_wake(group);
@@ -184,7 +222,7 @@ static void update_configured(struct paxos_group *group, u32 member)
 {
 	struct paxos_peer_address *peer;
 	struct paxos_endpoint endpoint;
-	struct paxos_address address;
+	struct paxos_address address, used;
 	u16 node;
 
 	node = paxos_replica_peer(group->replica, member, &endpoint);
@@ -200,9 +238,16 @@ static void update_configured(struct paxos_group *group, u32 member)
 		return;
 	}
 	peer->member = true;
-	peer->from[PAXOS_ADDRESS_CONFIGURED] = address;
+	if (!paxos_address_equal(&address, &peer->from[PAXOS_ADDRESS_CONFIGURED])) {
+		used = *paxos_peer_address(peer);
+		peer->from[PAXOS_ADDRESS_CONFIGURED] = address;
+		paxos_failover_reconfigured(&peer->failover, group->peers.round);
+		if (used.sa.sa_family && is_up(&group->published.view, node))
+			keep_working(peer, &used);
+	}
 	/* The observed address is redundant once the configuration has the same one. */
-	if (address.sa.sa_family && same_address(&address, &peer->from[PAXOS_ADDRESS_OBSERVED])) {
+	if (address.sa.sa_family &&
+	    paxos_address_equal(&address, &peer->from[PAXOS_ADDRESS_OBSERVED])) {
 		peer->from[PAXOS_ADDRESS_OBSERVED] = no_address;
 		peer->turn = min_t(u8, peer->turn, PAXOS_ADDRESS_CONFIGURED);
 	}
@@ -251,17 +296,6 @@ void paxos_peers_configured(struct paxos_group *group)
 	spin_unlock(&peers->lock);
 }
 
-/* Receiving from a node does not prove its address right: it must also receive from this node. */
-static bool is_up(const struct paxos_view *view, u16 node)
-{
-	u32 i;
-
-	for (i = 0; i < view->peers; i++)
-		if (view->peer[i].node == node)
-			return view->peer[i].up && !view->peer[i].one_way;
-	return false;
-}
-
 /*
  * If @node does not respond and has two networks, store the address that is not in use in @to.  A
  * HELLO goes there too, because failover.c can probe the addresses only within a session.
@@ -276,8 +310,8 @@ bool paxos_peers_standby(struct paxos_group *group, u16 node, struct paxos_addre
 	peer = paxos_peers_find(&group->peers, node);
 	found = peer && paxos_peer_has_second(peer) && !is_up(&group->published.view, node);
 	if (found)
-		*to = peer->from[peer->turn == PAXOS_ADDRESS_SECOND ? PAXOS_ADDRESS_GIVEN :
-								      PAXOS_ADDRESS_SECOND];
+		*to = peer->from[paxos_peer_source(peer) == PAXOS_ADDRESS_SECOND ?
+				 paxos_peer_first(peer) : PAXOS_ADDRESS_SECOND];
 	spin_unlock(&group->peers.lock);
 	return found;
 }
@@ -290,7 +324,7 @@ static bool try_next_address(struct paxos_peer_address *peer)
 
 	for (i = 1; i < PAXOS_ADDRESS_SOURCES; i++) {
 		next = (tried - peer->from + i) % PAXOS_ADDRESS_SOURCES;
-		if (peer->from[next].sa.sa_family && !same_address(&peer->from[next], tried)) {
+		if (paxos_peer_has(peer, next) && !paxos_address_equal(&peer->from[next], tried)) {
 			peer->turn = next;
 			return true;
 		}
@@ -315,7 +349,7 @@ static bool advance_order(struct paxos_hello_stamp *newest, const struct paxos_i
 }
 
 /*
- * Record the source address of the current HELLO, at the core's request (fx->introduced).  That
+ * Record the source address of the current HELLO, as the core requests with fx->introduced.  That
  * address is not authenticated, so it only takes turns with the others, and a replayed HELLO cannot
  * override a later one.
  */
@@ -379,11 +413,11 @@ static void follow_source(struct paxos_group *group, struct paxos_peer_address *
 	u8 i;
 
 	if (!advance_order(&peer->followed, in) ||
-	    (!restarted && same_address(&in->source, &peer->followed_source)))
+	    (!restarted && paxos_address_equal(&in->source, &peer->followed_source)))
 		return;
 	peer->followed_source = in->source;
 	for (i = 0; i < PAXOS_ADDRESS_OBSERVED; i++)
-		if (same_address(&in->source, &peer->from[i]))
+		if (paxos_address_equal(&in->source, &peer->from[i]))
 			break;
 	if (i == PAXOS_ADDRESS_OBSERVED)
 		peer->from[i] = in->source;
@@ -393,27 +427,32 @@ static void follow_source(struct paxos_group *group, struct paxos_peer_address *
 
 /*
  * Look at the source of the current HELLO, which has been decoded, if its sender is a member that
- * is not up.  An unknown host is only reported, as a stray, and only for a new session: a replayed
- * HELLO does not show where its sender is.
+ * is not up.  An unknown host counts only for a new session, because a replayed HELLO does not show
+ * where its sender is.  It is reported as a stray.  If no user has said where the member is, it may
+ * be on its second network, which a restart has made this node forget, so that host is also tried.
  */
 void paxos_peers_on_hello(struct paxos_group *group, int member)
 {
 	const struct paxos_incoming *in = group->incoming;
 	struct paxos_peer_address *peer;
-	bool known;
+	bool known, listed;
 
 	lockdep_assert_held(&group->lock);
 	if (member < 0 || is_up(&group->published.view, in->hdr.from))
 		return;
 	spin_lock(&group->peers.lock);
 	peer = paxos_peers_find(&group->peers, in->hdr.from);
-	known = peer && is_known_host(peer, &in->source);
+	known = peer && paxos_peer_is_at_host(peer, &in->source);
+	listed = peer && paxos_peer_has(peer, PAXOS_ADDRESS_GIVEN);
 	if (known)
 		follow_source(group, peer);
 	spin_unlock(&group->peers.lock);
-	if (!known && !same_address(&in->source, &group->transmit.address[member]) &&
-	    paxos_replica_is_new_session(group->replica, member, in->hdr.from_session))
-		paxos_stray(group, PAXOS_STRAY_MOVED, in->hdr.from, 0);
+	if (known || paxos_address_equal(&in->source, &group->transmit.address[member]) ||
+	    !paxos_replica_is_new_session(group->replica, member, in->hdr.from_session))
+		return;
+	paxos_stray(group, PAXOS_STRAY_MOVED, in->hdr.from, 0);
+	if (!listed && in->hdr.key != PAXOS_KEY_NONE)
+		paxos_peers_introduced(group);
 }
 
 /* Add the unreported changes to @changes, and free the entries that are no longer needed. */

@@ -18,8 +18,9 @@ struct paxos_group;
 /* Where an address came from, in order of preference. */
 enum paxos_address_source {
 	PAXOS_ADDRESS_GIVEN,		/* set by a user */
-	PAXOS_ADDRESS_SECOND,		/* set by a user together with that; see failover.c */
+	PAXOS_ADDRESS_SECOND,		/* on another network; see failover.c */
 	PAXOS_ADDRESS_CONFIGURED,	/* from the configuration */
+	PAXOS_ADDRESS_PREVIOUS,		/* it worked, and its successor has not answered yet */
 	PAXOS_ADDRESS_OBSERVED,		/* the source address of a HELLO */
 	PAXOS_ADDRESS_SOURCES
 };
@@ -82,14 +83,36 @@ static inline const struct paxos_address *paxos_peer_address(const struct paxos_
 	return address;
 }
 
+static inline bool paxos_peer_has(const struct paxos_peer_address *peer, u8 source)
+{
+	return peer->from[source].sa.sa_family;
+}
+
 static inline bool paxos_peer_has_second(const struct paxos_peer_address *peer)
 {
-	return peer->from[PAXOS_ADDRESS_SECOND].sa.sa_family;
+	return paxos_peer_has(peer, PAXOS_ADDRESS_SECOND);
 }
+
+/* The source of the address in use. */
+static inline u8 paxos_peer_source(const struct paxos_peer_address *peer)
+{
+	return paxos_peer_address(peer) - peer->from;
+}
+
+/* The source of the first address: the user's, unless only the configuration's answers. */
+static inline u8 paxos_peer_first(const struct paxos_peer_address *peer)
+{
+	return paxos_peer_has(peer, PAXOS_ADDRESS_GIVEN) && !peer->failover.superseded ?
+	       PAXOS_ADDRESS_GIVEN : PAXOS_ADDRESS_CONFIGURED;
+}
+
+bool paxos_address_equal(const struct paxos_address *a, const struct paxos_address *b);
 
 /* Under paxos_peers.lock. */
 struct paxos_peer_address *paxos_peers_find(struct paxos_peers *peers, u16 node);
 const struct paxos_address *paxos_peer_lasting_address(const struct paxos_peer_address *peer);
+bool paxos_peer_is_at_host(const struct paxos_peer_address *peer,
+			   const struct paxos_address *address);
 void paxos_peers_use(struct paxos_group *group, struct paxos_peer_address *peer, u8 source);
 
 /* Process context; the engine lock is not needed. */

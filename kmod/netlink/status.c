@@ -122,6 +122,21 @@ static const struct paxos_peer_address *addresses_of(const struct snapshot *snap
 	return NULL;
 }
 
+/* Append the addresses that a user and the configuration have supplied for @peer. */
+static bool put_supplied(struct sk_buff *skb, const struct snapshot *snap,
+			 const struct paxos_peer_address *peer)
+{
+	const struct paxos_address *recorded = &peer->from[PAXOS_ADDRESS_CONFIGURED];
+	const struct paxos_address *given = &peer->from[PAXOS_ADDRESS_GIVEN];
+
+	if (given->sa.sa_family && paxos_nl_put_address(skb, PAXOS_PEER_A_GIVEN_ADDRESS, given))
+		return true;
+	return recorded->sa.sa_family &&
+	       (paxos_nl_put_address(skb, PAXOS_PEER_A_RECORDED_ADDRESS, recorded) ||
+		nla_put_u8(skb, PAXOS_PEER_A_RECORDED_UP,
+			   snap->now_us < peer->failover.configured_until_us));
+}
+
 /* Append the address in use for @node and, if there is more to them, its other addresses. */
 static bool put_peer_addresses(struct sk_buff *skb, const struct paxos_group *group,
 			       const struct snapshot *snap, u16 node)
@@ -134,14 +149,15 @@ static bool put_peer_addresses(struct sk_buff *skb, const struct paxos_group *gr
 		return paxos_nl_put_address(skb, PAXOS_PEER_A_ADDRESS, &group->listen);
 	if (!peer)
 		return false;
-	if (paxos_nl_put_address(skb, PAXOS_PEER_A_ADDRESS, paxos_peer_address(peer)))
+	if (paxos_nl_put_address(skb, PAXOS_PEER_A_ADDRESS, paxos_peer_address(peer)) ||
+	    put_supplied(skb, snap, peer))
 		return true;
 	if (!paxos_peer_has_second(peer)) {
 		first = paxos_peer_lasting_address(peer);
 		return first != paxos_peer_address(peer) &&
 		       paxos_nl_put_address(skb, PAXOS_PEER_A_FIRST_ADDRESS, first);
 	}
-	first = &peer->from[PAXOS_ADDRESS_GIVEN];
+	first = &peer->from[paxos_peer_first(peer)];
 	up_until_us = peer->failover.up_until_us;
 	return paxos_nl_put_address(skb, PAXOS_PEER_A_FIRST_ADDRESS, first) ||
 	       paxos_nl_put_address(skb, PAXOS_PEER_A_SECOND_ADDRESS,

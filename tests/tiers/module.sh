@@ -20,7 +20,7 @@ protocol_parts="modes transfer members full trim sessions admin safeguards"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
 storage_parts="disks flakey blocks rot"
 timing_parts="mtu learner barrier clone networks"
-recovery_parts="recovery claims channels health handover routes"
+recovery_parts="recovery addresses claims channels health handover routes"
 
 # Only make lab runs these; other parts cover their subjects in make check.
 lab_parts="inspect rollback salvage stalls"

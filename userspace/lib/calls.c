@@ -146,6 +146,18 @@ nla_put_failure:
 	return -ENOMEM;
 }
 
+/* The module checks the id first, and refuses a request without an address in any case. */
+bool ipc_peer_removed(struct ipc *ipc, const char *group, uint16_t node)
+{
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_PEER_ADD, group, 64);
+
+	if (message && !nla_put_u16(message, PAXOS_A_NODE, node))
+		return ipc_call(ipc, message, 1, NULL, NULL, IPC_FAMILY_TIMEOUT_MS) ==
+		       -EKEYREJECTED;
+	nlmsg_free(message);
+	return false;
+}
+
 int ipc_peer_del(struct ipc *ipc, const char *group, uint16_t node)
 {
 	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_PEER_DEL, group, 64);

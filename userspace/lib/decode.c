@@ -146,6 +146,12 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	ipc_address(attr[PAXOS_PEER_A_SECOND_ADDRESS], &peer->second);
 	peer->first_up = ipc_u8(attr[PAXOS_PEER_A_FIRST_UP]);
 	peer->second_up = ipc_u8(attr[PAXOS_PEER_A_SECOND_UP]);
+	ipc_address(attr[PAXOS_PEER_A_GIVEN_ADDRESS], &peer->given);
+	ipc_address(attr[PAXOS_PEER_A_RECORDED_ADDRESS], &peer->recorded);
+	peer->recorded_up = ipc_u8(attr[PAXOS_PEER_A_RECORDED_UP]);
+	/* An older module does not say where an address came from. */
+	if (!peer->given.family && !peer->recorded.family)
+		peer->given = peer->first;
 	peer->voter = ipc_u8(attr[PAXOS_PEER_A_VOTER]);
 	peer->health = ipc_u8(attr[PAXOS_PEER_A_HEALTH]);
 	peer->rtt_us = ipc_u32(attr[PAXOS_PEER_A_RTT_US]);

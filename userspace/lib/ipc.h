@@ -124,6 +124,9 @@ struct ipc_peer {
 	union address first;	/* its main address, which is usually the one in use */
 	union address second;	/* family 0: it has none, and the next two are unknown */
 	bool first_up, second_up;
+	union address given;	/* by a user; family 0: none */
+	union address recorded;	/* in the log; family 0: none, or an older module */
+	bool recorded_up;	/* it has just answered a probe */
 	bool voter;
 	uint8_t health;
 	uint32_t rtt_us;
@@ -287,6 +290,8 @@ int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
 /* @second may be NULL, or have family 0. */
 int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
 		 const union address *second);
+/* Does the log say that @node was removed?  False if that cannot be determined. */
+bool ipc_peer_removed(struct ipc *ipc, const char *group, uint16_t node);
 int ipc_peer_del(struct ipc *ipc, const char *group, uint16_t node);
 /* Take what is sealed with @key, too; NULL: what is not sealed.  *@id is its id then. */
 int ipc_key_add(struct ipc *ipc, const char *group, const uint8_t key[PAXOS_KEY_SIZE],

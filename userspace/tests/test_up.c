@@ -39,6 +39,7 @@ static struct {
 	unsigned int adds;
 	int refuse_add;			/* negative errno of group add */
 	uint16_t refuse_peer;		/* no change of this one */
+	uint16_t removed;
 	uint16_t configured;		/* whose address is not a user's to delete */
 	bool device_busy;
 	unsigned int pauses;		/* of up --stay, between attempts */
@@ -212,8 +213,16 @@ int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union 
 	peer->node = node;
 	peer->address = *address;
 	peer->first = *address;
+	peer->given = *address;
 	peer->second = second ? *second : (union address) { .v6 = { 0 } };
 	return 0;
+}
+
+bool ipc_peer_removed(struct ipc *ipc, const char *group, uint16_t node)
+{
+	(void)ipc;
+	(void)group;
+	return node == kernel.removed;
 }
 
 int ipc_peer_del(struct ipc *ipc, const char *group, uint16_t node)
@@ -431,6 +440,12 @@ static void test_reload(void)
 	holds(!code && find(3) && strstr(printed, "\"added\":[2],\"changed\":[],\"deleted\":[],"),
 	      code, "but not an address that the group's configuration has");
 	settings.json = false;
+	kernel.configured = 0;
+	find(3)->recorded = find(3)->address;
+	kernel.removed = 9;
+	code = run(GROUP PEER(2, "10.0.0.2:1") PEER(9, "10.0.0.4:1"), true);
+	holds(!code && find(3) && strstr(printed, "no changes to apply"), code,
+	      "a file may omit a member that the log has an address for, and list a removed one");
 }
 
 /* @text: how it begins, and zeros follow. */

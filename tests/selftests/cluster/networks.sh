@@ -112,21 +112,20 @@ reports_lossy_network() {
 	netem 2 off && comes_true 20 all_use 1
 }
 
-# As "Add a node" in the operations guide.
+# Only the new host's file lists it.
 new_member_has_both() {
 	local i
-	printf '[peer 4]\naddress = 10.1.0.4:7400\nsecond_address = 10.2.0.4:7400\n' |
-		tee -a "$(conf 1)" "$(conf 2)" "$(conf 3)" && mkdir -p /tmp/host4 && blank 4 &&
-		sed "s|^device = .*|device = $(disk_of 4)|" "$(conf 1)" >"$(conf 4)" &&
-		px 4 init "$(conf 4)" --join &&
-		refuses 0 "node 4 has no second address here" px 1 member add kv 4 "$(address 4)" || return
-	for i in 1 2 3; do px $i up --reload "$(conf $i)" || return; done
-	# Failover needs a session, which member add does not wait for.
-	px 4 -t 5 wait kv ready || return
+	mkdir -p /tmp/host4 && blank 4 && {
+		sed "s|^device = .*|device = $(disk_of 4)|" "$(conf 1)"
+		printf '[peer 4]\naddress = 10.1.0.4:7400\nsecond_address = 10.2.0.4:7400\n'
+	} >"$(conf 4)" && px 4 init "$(conf 4)" --join && px 1 member add kv 4 "$(address 4)" &&
+		px 4 -t 5 wait kv ready || return
+	for i in 1 2 3; do
+		comes_true 5 refuses 0 "$(address_in 2 4)" px $i peer list kv &&
+			px $i config diff "$(conf $i)" || return
+	done
 	switch 1 down && px 4 -t 2 propose kv "from the new member" && switch 1 up &&
-		px 1 member remove kv 4 && stop_node 4 || return
-	for i in 1 2 3; do sed -i '/^\[peer 4/,$d' "$(conf $i)" || return; done
-	comes_true 20 all_use 1
+		px 1 member remove kv 4 && stop_node 4 && comes_true 20 all_use 1
 }
 
 restarts_on_second() {

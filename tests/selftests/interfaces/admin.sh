@@ -221,7 +221,7 @@ others_twice() {
 		is_well 3 && px 3 peer add kv 1 10.1.0.11:7400 &&
 		refuses 2 "peer 1" with_file 3 up --idempotent && stop_node 3 &&
 		twice 2 with_file 3 up && twice 5 px 3 peer del kv 2 &&
-		refuses 0 "left out" eval 'write_conf 3 1 2 3 4 && with_file 3 up --reload' &&
+		refuses 0 "no changes to apply" eval 'write_conf 3 1 2 3 4 && with_file 3 up --reload' &&
 		twice 5 px 1 key drop kv "$(px 1 -b key add kv /tmp/new.key)" &&
 		refuses 5 "" px 1 key drop other none --idempotent &&
 		refuses 5 "" px 1 peer del other 2 --idempotent && stop_node 5 && blank 5 &&

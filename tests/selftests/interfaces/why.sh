@@ -61,7 +61,7 @@ other_cluster() { # a host whose peer has the address of node 1
 	is 1 sh -c 'dmesg | grep -c "dropped a datagram of another cluster"'
 }
 
-wrong_address() { # node 2 takes node 1 for node 3
+wrong_address() { # node 2 probes node 1 as if it were node 3
 	px 2 peer add kv 3 "$(address 1)" || return
 	comes_astray 1 node '"node":3' &&
 		tells 1 "mistakes this node (1) for node 3: correct the peer address"

@@ -80,6 +80,9 @@ int conf_check_listen(const struct conf *conf);
 /* Does the device hold a node of the file's cluster? */
 bool conf_owns_disk(const struct conf *conf);
 
+/* Does this host have @address, whatever its port, in this network namespace? */
+bool address_is_local(const union address *address);
+
 const struct conf_peer *conf_find_peer(const struct conf *conf, uint16_t node);
 /* The second address of @peer.  It has family 0 if the module that sent @status is too old. */
 const union address *conf_second_address(const struct conf_peer *peer,

@@ -80,8 +80,7 @@ static bool is_any(const union address *address)
 					     !address->v4.sin_addr.s_addr;
 }
 
-/* Does this host have it, in this network namespace? */
-static bool is_local(const union address *address)
+bool address_is_local(const union address *address)
 {
 	struct ifaddrs *list;
 	bool found = false;
@@ -113,7 +112,7 @@ int conf_check_listen(const struct conf *conf)
 		close(fd);
 	address_print(listen, text);
 	/* This socket cannot bind an address that is in a VRF, but the module can. */
-	if (error == EADDRNOTAVAIL && !is_local(listen))
+	if (error == EADDRNOTAVAIL && !address_is_local(listen))
 		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(listen)],
 				 "%s is not an address of this host; behind NAT, set listen = %s:%u in [group]",
 				 text, listen->family == AF_INET6 ? "[::]" : "0.0.0.0",
@@ -138,7 +137,7 @@ static void find_by_address(struct conf *conf)
 		if (conf->node && listen->family && address->v4.sin_port != listen->v4.sin_port)
 			continue;
 		if (listen->family && !is_any(listen) ? address_equal(address, listen) :
-		    is_local(address) || is_local(&conf->peer[i].second)) {
+		    address_is_local(address) || address_is_local(&conf->peer[i].second)) {
 			node = conf->peer[i].node;
 			found++;
 		}
@@ -194,7 +193,7 @@ static void find_node(struct conf *conf, uint16_t running)
  */
 static bool is_behind_nat(const struct conf *conf, const union address *public)
 {
-	return conf->add.node == conf->node && !is_local(public);
+	return conf->add.node == conf->node && !address_is_local(public);
 }
 
 /* A node with two addresses has one socket for both, so it listens on the wildcard address. */
@@ -205,7 +204,7 @@ static int listen_on_both(struct conf *conf, bool explicit)
 	in_port_t port = listen->v4.sin_port;
 	sa_family_t family = listen->family;
 
-	if (explicit && !is_any(listen) && is_local(&own->second))
+	if (explicit && !is_any(listen) && address_is_local(&own->second))
 		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING(listen)],
 				 "this node has a second address (line %u), so it must listen on all addresses: remove listen",
 				 own->second_line);
@@ -216,7 +215,7 @@ static int listen_on_both(struct conf *conf, bool explicit)
 				 "both addresses of node %u must have the same port, %u", own->node,
 				 ntohs(port));
 	/* On the wrong host, or before its addresses exist, bind() must still fail. */
-	if (!is_local(listen) && !is_local(&own->second))
+	if (!address_is_local(listen) && !address_is_local(&own->second))
 		return EXIT_DONE;
 	memset(listen, 0, sizeof(*listen));
 	listen->family = family;

@@ -7,6 +7,7 @@
 
 #include "../cli/output.h"
 #include "../commands.h"
+#include "candidate.h"
 #include "drift.h"
 #include "groups.h"
 #include "up.h"
@@ -48,6 +49,7 @@ static int print_drift(struct drift *drift)
 	char text[DRIFT_TEXT_MAX];
 
 	omit_former_members(drift);
+	candidate_check_records(drift->ipc, &drift->status);
 	if (settings.json)
 		print_json(drift_json(drift));
 	else if (!drift->count && !settings.brief)

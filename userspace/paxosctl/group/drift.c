@@ -80,7 +80,21 @@ static void compare_settings(struct drift *drift, enum setting_change change)
 	}
 }
 
-/* A peer whose name does not resolve keeps its current address. */
+/*
+ * The log is the record of the members and their addresses, so the file may omit those that the log
+ * has, and may list outdated ones.  A peer whose name does not resolve keeps its current address.
+ */
+static bool peer_matches(const struct ipc_peer *running, const struct conf_peer *wanted,
+			 const union address *second)
+{
+	if (wanted->error || (!wanted->address.family && running->recorded.family))
+		return true;
+	return address_equal(&running->given, &wanted->address) &&
+	       address_equal(&running->second, second) &&
+	       (address_equal(&running->first, &running->given) ||
+		address_equal(&running->first, &running->recorded));
+}
+
 static void compare_peer(struct drift *drift, uint16_t node, const struct ipc_peer *running,
 			 const struct conf_peer *wanted)
 {
@@ -92,8 +106,8 @@ static void compare_peer(struct drift *drift, uint16_t node, const struct ipc_pe
 	char name[16], a[ADDRESSES_TEXT_MAX] = UNSET, b[ADDRESSES_TEXT_MAX] = UNSET;
 	struct difference *new;
 
-	if (after->error || (address_equal(&before->first, &after->address) &&
-			     address_equal(&before->second, second)))
+	if (peer_matches(before, after, second) ||
+	    (!before->member && ipc_peer_removed(drift->ipc, drift->conf->group, node)))
 		return;
 	snprintf(name, sizeof(name), "peer %u", node);
 	if (after->address.family)
@@ -103,7 +117,7 @@ static void compare_peer(struct drift *drift, uint16_t node, const struct ipc_pe
 	new = append(drift, DIFFERENCE_PEER, name, after->line, a, b);
 	new->node = node;
 	new->member = before->member;
-	new->before = before->first;
+	new->before = before->given;
 	new->second_before = before->second;
 	new->after = after->address;
 	new->second_after = *second;

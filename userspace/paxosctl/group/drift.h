@@ -27,7 +27,8 @@ struct difference {
 	union address before, after;		/* family 0: none */
 	union address second_before, second_after;
 	bool member;				/* of the running group */
-	bool skipped;				/* by a reload: the membership overrides it */
+	bool skipped;				/* by a reload: no user gave that address */
+	bool silent;				/* after a reload: @after has not answered */
 };
 
 /* How a configuration differs from the running group. */

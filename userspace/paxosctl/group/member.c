@@ -15,6 +15,7 @@
 #include "../application/application.h"
 #include "../application/guard.h"
 #include "../commands.h"
+#include "candidate.h"
 #include "goal.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
@@ -224,23 +225,6 @@ static void print_changed_json(const struct change *change, uint64_t slot)
 	print_json(json);
 }
 
-/* Second addresses are not in the log, so the members learn a new one only from their files. */
-static void warn_of_one_network(const struct change *change)
-{
-	const struct ipc_member_change *request = &change->request;
-	bool own = false, others = false;
-	struct ipc_status status;
-
-	if (ipc_status(change->queued.ipc, request->group, &status))
-		return;
-	for (unsigned int i = 0; i < status.peers; i++)
-		if (status.peer[i].second.family)
-			*(status.peer[i].node == request->node ? &own : &others) = true;
-	if (others && !own)
-		warning("node %u has no second address here: if it is on both networks, add second_address to its [peer] section and reload every member",
-			request->node);
-}
-
 /* @change->request has its operation, nodes and address. */
 static int member_change(const struct args *args, struct change *change)
 {
@@ -255,8 +239,9 @@ static int member_change(const struct args *args, struct change *change)
 	code = run_change(change, &result);
 	if (code)
 		return code;
-	if (change->request.op == PAXOS_MEMBER_ADD)
-		warn_of_one_network(change);
+	if (change->request.address.family)
+		candidate_await_recorded(ipc, args->word[0], change->request.node,
+					 &change->request.address);
 	if (settings.json)
 		print_changed_json(change, result.slot);
 	else if (settings.brief)

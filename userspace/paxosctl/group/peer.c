@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "../commands.h"
+#include "candidate.h"
 #include "keys.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
@@ -31,6 +32,8 @@ static int peer_add_run(const struct args *args)
 {
 	char text[ADDRESS_TEXT_MAX], both[ADDRESSES_TEXT_MAX];
 	union address address, second = { .v6 = { 0 } };
+	struct ipc_status status;
+	bool answers = true;
 	uint16_t node;
 	struct ipc *ipc;
 	int error, code = args_words(args, 3, 4);
@@ -49,13 +52,16 @@ static int peer_add_run(const struct args *args)
 	error = ipc_peer_add(ipc, args->word[0], node, &address, &second);
 	if (error)
 		return ipc_fail(ipc, error);
+	if (!ipc_status(ipc, args->word[0], &status))
+		answers = candidate_await_given(ipc, args->word[0], node,
+						candidate_deadline_us(&status));
 	address_print(&address, text);
 	if (settings.json)
 		print_json(json_pack("{s:s,s:i,s:s}", "group", args->word[0], "id", node,
 				     "address", text));
 	else if (!settings.brief)
-		printf("group %s: node %u is at %s\n", args->word[0], node,
-		       addresses_print(&address, &second, both));
+		printf("group %s: node %u is %s %s\n", args->word[0], node,
+		       answers ? "at" : "also tried at", addresses_print(&address, &second, both));
 	return EXIT_DONE;
 }
 

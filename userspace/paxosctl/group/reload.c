@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
+#include "candidate.h"
 #include "drift.h"
 #include "groups.h"
 #include "keys.h"
@@ -29,16 +30,9 @@ static int apply_peer(const struct drift *drift, struct difference *peer)
 	int error = set_address(drift, peer->node, &peer->after, &peer->second_after);
 	struct ipc_status status;
 
-	/* An address that comes from the group's membership cannot be deleted. */
+	/* An older module does not report that an address comes from the log. */
 	if (error == -ENOENT && !peer->after.family)
 		peer->skipped = !ipc_status(drift->ipc, drift->conf->group, &status);
-	/* A file that still lists a removed node must remain usable. */
-	if (error == -EKEYREJECTED) {
-		peer->skipped = true;
-		if (!settings.json)
-			conf_warn(drift->conf, peer->line, "left out: %s",
-				  ipc_error_text(drift->ipc, error));
-	}
 	return peer->skipped ? 0 : error;
 }
 
@@ -97,6 +91,20 @@ static int apply_all(const struct drift *drift)
 	return EXIT_DONE;
 }
 
+/* The module keeps an address that works until the new one has answered. */
+static void await_addresses(const struct drift *drift)
+{
+	uint64_t end_us = candidate_deadline_us(&drift->status);
+
+	for (unsigned int i = 0; i < drift->count; i++) {
+		struct difference *change = &drift->difference[i];
+
+		if (change->after.family)
+			change->silent = !candidate_await_given(drift->ipc, drift->conf->group,
+								change->node, end_us);
+	}
+}
+
 static void print_text(const struct drift *drift)
 {
 	const char *group = drift->conf->group;
@@ -111,7 +119,8 @@ static void print_text(const struct drift *drift)
 		if (change->kind != DIFFERENCE_PEER)
 			output_line("group %s: %s is now %s", group, change->name, change->file);
 		else if (change->after.family)
-			printf("group %s: node %u is at %s\n", group, change->node, change->file);
+			printf("group %s: node %u is %s %s\n", group, change->node,
+			       change->silent ? "also tried at" : "at", change->file);
 		else
 			printf("group %s: address of node %u removed\n", group, change->node);
 	}
@@ -159,6 +168,8 @@ int reload(struct ipc *ipc, const struct conf *conf)
 		code = drift_refuse(&drift, is_blocked, "nothing was changed");
 	if (!code)
 		code = group_attach(&conf->add) ?: apply_all(&drift);
+	if (!code)
+		await_addresses(&drift);
 	if (!code && settings.json)
 		print_json(changes_json(&drift));
 	else if (!code && !settings.brief)

@@ -19,6 +19,7 @@
 #include "../../lib/health.h"
 #include "../cli/output.h"
 #include "../disk/device.h"
+#include "candidate.h"
 #include "drift.h"
 #include "groups.h"
 #include "marker.h"
@@ -101,8 +102,10 @@ static bool loses_peer(const struct conf *conf, const struct ipc_status *status,
 {
 	const struct conf_peer *listed = conf_find_peer(conf, peer->node);
 
+	if (candidate_record_works(peer))
+		return false;
 	if (!listed)
-		return has_first_members(status);
+		return peer->recorded.family || has_first_members(status);
 	return !listed->error && !address_equal(&listed->address, &peer->first) &&
 	       !address_equal(&listed->address, &peer->address) &&
 	       !address_equal(&listed->second, &peer->address);

@@ -108,7 +108,7 @@ static int add_peer(struct up *up, unsigned int at)
 		return conf_fail(&up->conf, ipc_exit_status(error), peer->line, "%s",
 				 ipc_error_text(up->ipc, error));
 	up->left_out[at] = true;
-	if (!settings.json)
+	if (!settings.json && error != -EKEYREJECTED)
 		conf_warn(&up->conf, peer->line, "left out: %s", ipc_error_text(up->ipc, error));
 	return EXIT_DONE;
 }
