@@ -20,8 +20,8 @@ paxos-y := $(addprefix kmod/, \
 	main.o api.o buf.o container.o exports.o extack.o group.o groups.o learners.o pins.o \
 	request.o trace.o)
 paxos-y += $(addprefix kmod/engine/, \
-	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o reports.o \
-	resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
+	claims.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o receive.o \
+	reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
 paxos-y += $(addprefix kmod/machine/, \
 	api.o checkpoints.o driver.o link.o sm.o space.o updates.o)
 paxos-y += $(addprefix kmod/status/, \
@@ -52,7 +52,8 @@ paxos-y += $(addprefix kmod/core/leader/, \
 paxos-y += $(addprefix kmod/core/snapshot/, \
 	install.o renew.o trim.o)
 paxos-y += $(addprefix kmod/core/membership/, \
-	admission.o crosscheck.o hello.o identity.o members.o membership.o quiet.o upgrade.o)
+	admission.o crosscheck.o hello.o identity.o members.o membership.o quiet.o sponsor.o \
+	upgrade.o)
 
 paxos_lock-y := \
 	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \

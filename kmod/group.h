@@ -27,6 +27,7 @@
 #include "engine/diskwork.h"
 #include "engine/engine.h"
 #include "engine/handover.h"
+#include "engine/join.h"
 #include "engine/reports.h"
 #include "engine/resume.h"
 #include "engine/retain.h"
@@ -64,7 +65,10 @@ struct paxos_incoming {
 	struct paxos_address source;
 	struct paxos_hdr hdr;
 	struct paxos_message message;
-	u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* the extra byte detects an oversized one */
+	union {
+		u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* one more detects an oversized one */
+		struct paxos_join_datagram join;
+	};
 };
 
 struct paxos_group {
@@ -148,6 +152,7 @@ struct paxos_group {
 	struct paxos_events events;
 	struct paxos_announcer announcer;
 	struct paxos_leadership leadership;
+	struct paxos_joins joins;
 	u64 nonce;			/* this node's session; 0 until the replica is set up */
 	u64 now_us;			/* the time at which the current run began */
 	u64 durable;			/* messages that wait for an LSN up to this may be sent */

@@ -18,6 +18,7 @@
 #define _PAXOS_CORE_REPLICA_H
 
 #include "effects.h"
+#include "format/join.h"
 #include "format/summary.h"
 
 struct paxos_channel_message;
@@ -239,6 +240,17 @@ bool paxos_replica_is_new_session(const struct paxos_replica *replica, u32 membe
 bool paxos_replica_removed(const struct paxos_replica *replica, u16 node);
 u32 paxos_replica_reporters(const struct paxos_replica *replica);
 u8 paxos_replica_log_format(const struct paxos_replica *replica);
+
+/* All that a node remembers of new hosts.  It starts as zeros: see membership/sponsor.c. */
+struct paxos_sponsor {
+	u64 ticket;			/* that the next request with an effect must name */
+	u16 reserved;			/* the highest id that was handed out */
+	bool adding;			/* the caller is adding a node */
+};
+
+bool paxos_replica_sponsor(const struct paxos_replica *replica, struct paxos_sponsor *sponsor,
+			   const struct paxos_join_request *request,
+			   struct paxos_join_answer *answer, struct paxos_config_member *asked);
 
 /* When the next PAXOS_EVENT_TICK is due, and when a flush is due even without an event. */
 u64 paxos_replica_next_us(const struct paxos_replica *replica);

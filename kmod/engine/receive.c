@@ -122,7 +122,8 @@ static bool process_datagram(struct paxos_group *group, const u8 *data, u32 leng
 	bool same;
 
 	count_stat(group, PAXOS_STATS_A_RECEIVED);
-	if (!open_datagram(group, data, length, &datagram))
+	if (paxos_join_receive(group, data, length) ||
+	    !open_datagram(group, data, length, &datagram))
 		return false;
 	member = paxos_replica_member(group->replica, in->hdr.from);
 	same = member >= 0 && same_session(group, member, &in->hdr);

@@ -70,6 +70,34 @@ const struct paxos_address *paxos_peer_lasting_address(const struct paxos_peer_a
 	return &peer->from[paxos_peer_first(peer)];
 }
 
+static void attach_address(struct paxos_change *change, u8 *data, u16 node,
+			   const struct paxos_address *address)
+{
+	struct paxos_config_member member = { .node = node };
+
+	if (node && change->addresses < PAXOS_NODES_MAX &&
+	    paxos_address_shareable(address, &member.endpoint))
+		paxos_config_node_encode(&member, data + change->addresses++ *
+							  sizeof(struct paxos_config_node));
+}
+
+/*
+ * Attach this node's listen address and its peers' addresses to @change, whose buffer is @data.
+ * The new configuration takes from them any address that it lacks.
+ */
+void paxos_peers_attach(struct paxos_group *group, struct paxos_change *change, u8 *data)
+{
+	u32 i;
+
+	BUILD_BUG_ON(PAXOS_CONFIG_SIZE_MAX < PAXOS_NODES_MAX * sizeof(struct paxos_config_node));
+	attach_address(change, data, group->node, &group->listen);
+	spin_lock(&group->peers.lock);
+	for (i = 0; i < PAXOS_PEERS_MAX; i++)
+		attach_address(change, data, group->peers.at[i].node,
+			       paxos_peer_lasting_address(&group->peers.at[i]));
+	spin_unlock(&group->peers.lock);
+}
+
 /* Receiving from a node does not prove its address right: it must also receive from this node. */
 static bool is_up(const struct paxos_view *view, u16 node)
 {

@@ -8,6 +8,7 @@
 #include "failover.h"
 #include "socket.h"
 
+struct paxos_change;
 struct paxos_group;
 
 #define PAXOS_PEERS_MAX		64u	/* size of the table; more than PAXOS_NODES_MAX */
@@ -119,6 +120,7 @@ void paxos_peers_use(struct paxos_group *group, struct paxos_peer_address *peer,
 int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_address *address,
 		    const struct paxos_address *second);
 int paxos_peers_unset(struct paxos_group *group, u16 node);
+void paxos_peers_attach(struct paxos_group *group, struct paxos_change *change, u8 *data);
 
 /* Under the engine lock. */
 void paxos_peers_configured(struct paxos_group *group);

@@ -120,6 +120,7 @@ static void close_windows(struct paxos_keys *keys, struct paxos_key *key)
 bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, u32 *id)
 {
 	struct paxos_key *key = &keys->key[keys->key[0].loaded];
+	static const u8 any_cluster[16];
 
 	*id = file ? id_of(file, cluster) : PAXOS_KEY_NONE;
 	if (find_key(keys, *id))
@@ -132,9 +133,11 @@ bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, 
 	 * An exclusive group derives a different secret.  A node on which the group is not
 	 * exclusive would accept any process's proposals, and is thereby kept out.
 	 */
-	if (file)
+	if (file) {
 		derive_secret(key->secret, file, keys->exclusive ? "sealexcl" : "seal....",
 			      cluster);
+		derive_secret(key->join, file, PAXOS_JOIN_PURPOSE, any_cluster);
+	}
 	update_own_view(keys);
 	return true;
 }
@@ -164,6 +167,7 @@ void paxos_keys_drop(struct paxos_keys *keys, u32 id)
 	struct paxos_key *key = find_key(keys, id);
 
 	memzero_explicit(key->secret, sizeof(key->secret));
+	memzero_explicit(key->join, sizeof(key->join));
 	memzero_explicit(key->to, sizeof(key->to));
 	memzero_explicit(key->from, sizeof(key->from));
 	close_windows(keys, key);
@@ -306,6 +310,48 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 	if (hdr->others && hdr->to != keys->node)
 		select_own_session(keys, hdr);
 	return PAXOS_DROPPED_NONE;
+}
+
+/* Derive the @subkey for @datagram from the sending key, and return the rest of its nonce. */
+static u64 join_subkey(const struct paxos_keys *keys, const struct paxos_join_datagram *datagram,
+		       u8 *subkey)
+{
+	__le64 rest;
+
+	paxos_subkey(subkey, keys->key[keys->use].join, datagram->nonce);
+	memcpy(&rest, datagram->nonce + 16, sizeof(rest));
+	return le64_to_cpu(rest);
+}
+
+/* Seal an answer in place.  The caller has given @datagram a random nonce. */
+void paxos_seal_join(const struct paxos_keys *keys, struct paxos_join_datagram *datagram)
+{
+	u8 subkey[PAXOS_KEY_SIZE], *bytes = (u8 *)datagram, *body = bytes + PAXOS_JOIN_HDR_SIZE;
+	u64 nonce = join_subkey(keys, datagram, subkey);
+
+	datagram->magic = cpu_to_le32(PAXOS_MAGIC_SPONSOR);
+	paxos_encrypt(body, body, sizeof(datagram->answer), bytes, PAXOS_JOIN_HDR_SIZE, nonce,
+		      subkey);
+	memzero_explicit(subkey, sizeof(subkey));
+}
+
+/*
+ * Authenticate and decrypt a new host's request in place.  Only the sending key counts, because a
+ * host without it could not read this node's datagrams.
+ */
+bool paxos_unseal_join(const struct paxos_keys *keys, struct paxos_join_datagram *datagram)
+{
+	u8 subkey[PAXOS_KEY_SIZE], *bytes = (u8 *)datagram;
+	bool authentic;
+	u64 nonce;
+
+	if (!paxos_keys_seal(keys) || datagram->magic != cpu_to_le32(PAXOS_MAGIC_JOIN))
+		return false;
+	nonce = join_subkey(keys, datagram, subkey);
+	authentic = paxos_decrypt(bytes + PAXOS_JOIN_HDR_SIZE, sizeof(datagram->answer), bytes,
+				  PAXOS_JOIN_HDR_SIZE, nonce, subkey);
+	memzero_explicit(subkey, sizeof(subkey));
+	return authentic;
 }
 
 /* Record which keys @member has, from the header of a datagram that paxos_unseal() accepted. */

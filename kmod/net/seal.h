@@ -48,6 +48,7 @@ struct paxos_key {
 	bool loaded;
 	u32 id;
 	u8 secret[PAXOS_KEY_SIZE];
+	u8 join[PAXOS_KEY_SIZE];	/* for new hosts, which do not know that UUID */
 	/* Cached subkeys for sending and receiving, indexed by node id modulo the array size. */
 	struct paxos_subkey to[PAXOS_MEMBERS_MAX], from[PAXOS_MEMBERS_MAX];
 	/*
@@ -114,6 +115,8 @@ const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct 
 		     const u8 *frag, u32 length, u8 *room);
 enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *datagram,
 				const u8 *data, size_t length, const u8 *cluster, u8 *room);
+void paxos_seal_join(const struct paxos_keys *keys, struct paxos_join_datagram *datagram);
+bool paxos_unseal_join(const struct paxos_keys *keys, struct paxos_join_datagram *datagram);
 void paxos_keys_on_report(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);
 bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);
 bool paxos_keys_superseded(const struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);

@@ -110,6 +110,13 @@ bool paxos_address_endpoint(const struct paxos_address *address, struct paxos_en
 	return !(ipv6_addr_type(&address->in6.sin6_addr) & IPV6_ADDR_LINKLOCAL);
 }
 
+/* The same, but also false for no address and for a wildcard, which other hosts cannot use. */
+bool paxos_address_shareable(const struct paxos_address *address, struct paxos_endpoint *endpoint)
+{
+	return address->sa.sa_family && paxos_address_endpoint(address, endpoint) &&
+	       memchr_inv(endpoint->address, 0, sizeof(endpoint->address));
+}
+
 /*
  * Convert @endpoint to a socket address.  The result has family 0 if the endpoint is invalid, or if
  * a socket of @family cannot reach it.

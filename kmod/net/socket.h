@@ -59,6 +59,7 @@ static inline size_t paxos_address_length(const struct paxos_address *address)
 int paxos_address_parse(struct paxos_address *address, const struct nlattr *attr, bool local,
 			struct netlink_ext_ack *extack);
 bool paxos_address_endpoint(const struct paxos_address *address, struct paxos_endpoint *endpoint);
+bool paxos_address_shareable(const struct paxos_address *address, struct paxos_endpoint *endpoint);
 void paxos_address_of_endpoint(struct paxos_address *address,
 			       const struct paxos_endpoint *endpoint, sa_family_t family);
 

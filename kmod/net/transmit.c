@@ -454,6 +454,18 @@ static void send_to_source(struct paxos_group *group, const struct paxos_hdr *re
 		paxos_stray_unsent(group, source, hdr.to, err);
 }
 
+/* Send a complete @datagram once.  It must not crowd out the group's own control messages. */
+void paxos_transmit_raw(struct paxos_group *group, const struct paxos_address *to, void *datagram,
+			u32 length)
+{
+	struct kvec *part = group->transmit.part;
+
+	memset(part, 0, PAXOS_DATAGRAM_PARTS * sizeof(*part));
+	part[0] = (struct kvec) { datagram, length };
+	group->transmit.datagrams = !is_silent(group);
+	send_singly(group, to, PAXOS_TRAFFIC_NO_WINDOW);
+}
+
 static void hold_message(struct paxos_group *group, const struct paxos_send *send,
 			 struct paxos_buf *body)
 {

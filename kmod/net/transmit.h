@@ -66,6 +66,8 @@ bool paxos_transmit_room(const struct paxos_transmit *transmit, bool bulk);
 void paxos_transmit(struct paxos_group *group, const struct paxos_send *send);
 void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxos_buf *body,
 			 u32 length);
+void paxos_transmit_raw(struct paxos_group *group, const struct paxos_address *to, void *datagram,
+			u32 length);
 void paxos_transmit_due(struct paxos_group *group);
 void paxos_transmit_durable(struct paxos_group *group);
 void paxos_transmit_drop_held(struct paxos_transmit *transmit);

@@ -112,38 +112,6 @@ static int parse_replaced(struct paxos_change *change, struct genl_info *info)
 	return -EINVAL;
 }
 
-static void attach_address(struct paxos_change *change, u8 *data, u16 node,
-			   const struct paxos_address *address)
-{
-	struct paxos_config_member member = { .node = node };
-
-	/* Skip unused entries and addresses that peers cannot use (link-local or wildcard). */
-	if (!node || !address->sa.sa_family || change->addresses == PAXOS_NODES_MAX ||
-	    !paxos_address_endpoint(address, &member.endpoint) ||
-	    !memchr_inv(member.endpoint.address, 0, sizeof(member.endpoint.address)))
-		return;
-	paxos_config_node_encode(&member, data + change->addresses++ *
-						  sizeof(struct paxos_config_node));
-}
-
-/*
- * Attach this node's listen address and its peers' addresses to the request.  The new configuration
- * takes from them any address that it lacks.
- */
-static void attach_addresses(struct paxos_request *request, struct paxos_group *group)
-{
-	u8 *data = request->value->data;
-	u32 i;
-
-	BUILD_BUG_ON(PAXOS_CONFIG_SIZE_MAX < PAXOS_NODES_MAX * sizeof(struct paxos_config_node));
-	attach_address(&request->change, data, group->node, &group->listen);
-	spin_lock(&group->peers.lock);
-	for (i = 0; i < PAXOS_PEERS_MAX; i++)
-		attach_address(&request->change, data, group->peers.at[i].node,
-			       paxos_peer_lasting_address(&group->peers.at[i]));
-	spin_unlock(&group->peers.lock);
-}
-
 static int parse_change(struct paxos_request *request, struct paxos_group *group,
 			struct genl_info *info)
 {
@@ -160,7 +128,7 @@ static int parse_change(struct paxos_request *request, struct paxos_group *group
 		return err;
 	change->op = nla_get_u8(op);
 	change->force = nla_get_flag(info->attrs[PAXOS_A_FORCE]);
-	attach_addresses(request, group);
+	paxos_peers_attach(group, change, request->value->data);
 	switch (change->op) {
 	case PAXOS_MEMBER_ADD:
 	case PAXOS_MEMBER_MOVE:
