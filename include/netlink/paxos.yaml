@@ -1874,6 +1874,16 @@ attribute-sets:
           1 if a probe of RECORDED_ADDRESS was answered within the election
           timeout. It is not probed while it is the only address, or equals
           GIVEN_ADDRESS
+      -
+        name: mode
+        type: u8
+        enum: mode
+        doc: As in STATUS, as it last reported; absent with an older module
+      -
+        name: learn
+        type: u8
+        enum: learn
+        doc: As in STATUS, as it last reported; absent with an older module
   -
     name: event
     name-prefix: paxos-event-a-

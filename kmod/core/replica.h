@@ -102,6 +102,7 @@ struct paxos_peer_view {
 	u32 version;			/* PAXOS_VERSION_CODE of its module; 0: not heard from */
 	u8 log_format;			/* newest log format it supports; 0: not heard from */
 	u8 priority;			/* its leader priority */
+	u8 mode, learn;			/* a peer's settings; 0: not reported */
 	bool never_leads;		/* it is configured not to lead */
 	bool slow;			/* its disk is slow, or was when it recently led */
 	struct paxos_bad_link bad_link;	/* the worst link that it reports */

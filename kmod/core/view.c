@@ -103,6 +103,8 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.commit = i == r->self ? r->commit : peer->commit,
 		.durable = peer->forgotten ? 0 : peer->watermark.durable,
 		.version = i == r->self ? PAXOS_VERSION_CODE : peer->summary.version,
+		.mode = peer->summary.mode,
+		.learn = peer->summary.learn,
 		.known = r->member[i].known,
 		.endpoint = r->member[i].endpoint,
 	};

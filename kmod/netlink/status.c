@@ -273,6 +273,8 @@ static int put_peer(struct sk_buff *skb, int type, struct paxos_group *group,
 	    (peer->log_format && nla_put_u8(skb, PAXOS_PEER_A_LOG_FORMAT_MAX, peer->log_format)) ||
 	    (peer->version && nla_put_u8(skb, PAXOS_PEER_A_PRIORITY, peer->priority)) ||
 	    nla_put_u8(skb, PAXOS_PEER_A_NEVER_LEAD, peer->never_leads) ||
+	    (peer->mode && nla_put_u8(skb, PAXOS_PEER_A_MODE, peer->mode)) ||
+	    (peer->learn && nla_put_u8(skb, PAXOS_PEER_A_LEARN, peer->learn)) ||
 	    nla_put_u8(skb, PAXOS_PEER_A_SLOW_DISK, peer->slow) ||
 	    (peer->bad_link.fault &&
 	     (nla_put_u16(skb, PAXOS_PEER_A_BAD_LINK, peer->bad_link.to) ||

@@ -177,6 +177,8 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	peer->loss_ppm = ipc_u32(attr[PAXOS_PEER_A_LOSS_PPM]);
 	peer->retransmitted = ipc_u64(attr[PAXOS_PEER_A_RETRANSMITTED]);
 	peer->priority = ipc_u8(attr[PAXOS_PEER_A_PRIORITY]);
+	peer->mode = ipc_u8(attr[PAXOS_PEER_A_MODE]);
+	peer->learn = ipc_u8(attr[PAXOS_PEER_A_LEARN]);
 	peer->never_lead = ipc_u8(attr[PAXOS_PEER_A_NEVER_LEAD]);
 	peer->slow_disk = ipc_u8(attr[PAXOS_PEER_A_SLOW_DISK]);
 	peer->bad_link.to = ipc_u16(attr[PAXOS_PEER_A_BAD_LINK]);

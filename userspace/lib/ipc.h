@@ -148,6 +148,7 @@ struct ipc_peer {
 	uint32_t loss_ppm;
 	uint64_t retransmitted;	/* datagrams */
 	uint8_t priority;	/* valid if @version is */
+	uint8_t mode, learn;	/* 0: not reported */
 	bool never_lead;
 	bool slow_disk;
 	struct ipc_bad_link bad_link;

@@ -39,6 +39,8 @@
 #define PRIORITY_SHIFT	32
 #define SLOW		0x10000000000ull
 #define STOPPING	0x20000000000ull
+#define MODE_SHIFT	42	/* two bits */
+#define LEARN_SHIFT	44	/* two bits */
 
 static u64 encode_quality(struct paxos_link_quality quality)
 {
@@ -60,7 +62,8 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 		.incarnation = summary->links | encode_quality(summary->link) << LINK_SHIFT |
 			       encode_quality(summary->reach) << REACH_SHIFT,
 		.durable = summary->write_us | (u64)summary->priority << PRIORITY_SHIFT |
-			   (summary->slow ? SLOW : 0) | (summary->stopping ? STOPPING : 0),
+			   (summary->slow ? SLOW : 0) | (summary->stopping ? STOPPING : 0) |
+			   (u64)summary->mode << MODE_SHIFT | (u64)summary->learn << LEARN_SHIFT,
 		.promised = summary->impairment | summary->founder_format << FOUNDER_SHIFT |
 			    (u64)summary->bad_link.fault << BAD_FAULT_SHIFT |
 			    (u64)summary->bad_link.to << BAD_TO_SHIFT,
@@ -97,6 +100,8 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.priority = item.watermark.durable >> PRIORITY_SHIFT,
 			.slow = item.watermark.durable & SLOW,
 			.stopping = item.watermark.durable & STOPPING,
+			.mode = item.watermark.durable >> MODE_SHIFT & 3,
+			.learn = item.watermark.durable >> LEARN_SHIFT & 3,
 			.founder_format = item.watermark.promised >> FOUNDER_SHIFT,
 			.one_way = item.watermark.written & ONE_WAY,
 			.quorum = item.watermark.written & QUORUM,

@@ -42,6 +42,7 @@ struct paxos_summary {
 	struct paxos_link_quality link;	/* from the sender to the receiver */
 	struct paxos_link_quality reach;	/* see paxos_survey_reach() */
 	struct paxos_bad_link bad_link;
+	u8 mode, learn;			/* its settings; 0: its module does not report them */
 	bool never_leads;		/* it is configured not to lead */
 	bool stopping;			/* it is about to stop */
 	bool one_way;			/* it is not in contact with the receiver */

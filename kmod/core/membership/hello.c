@@ -138,6 +138,8 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 		.one_way = to >= 0 && !paxos_in_contact(r, to),
 		.acknowledges = !r->settings.unacknowledged,
 		.reports = r->settings.reports,
+		.mode = r->settings.mode,
+		.learn = r->settings.learn,
 		.feeds = !r->settings.unacknowledged,
 		.source = r->source.node,
 		.quiet = to >= 0 ? r->peer[to].quiet : PAXOS_QUIET_NONE,

@@ -71,6 +71,11 @@ no_file_needs_an_edit() {
 	done
 }
 
+other_mode() {
+	stop_node 3 && sed -i '1a mode = basic' "$(conf 3)" && px 3 up "$(conf 3)" &&
+		comes_true 20 refuses 4 "node 3: its mode setting differs" px 1 status kv --strict
+}
+
 begin "candidate addresses"
 ok "three hosts start" three_hosts
 ok "a reload keeps the addresses that work" wrong_reload
@@ -79,5 +84,6 @@ ok "a candidate is used once it answers" candidate_answers
 ok "member add reports a mistyped address" mistyped_add
 ok "member move reports a mistyped address, which is not used" mistyped_move
 ok "a replacement needs no edit, also after trims and restarts" no_file_needs_an_edit
+ok "a node with another mode degrades the group" other_mode
 at 3 ip addr del 10.1.0.33/24 dev eth0
 begin "end of addresses"

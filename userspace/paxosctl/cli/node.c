@@ -105,10 +105,20 @@ const union address *failed_address(const struct ipc_peer *peer)
 	return peer->first_up ? &peer->second : &peer->first;
 }
 
+const char *mismatched_setting(const struct ipc_status *status, const struct ipc_peer *peer)
+{
+	if (!peer->member || !peer_is_up(peer))
+		return NULL;
+	if (peer->mode && peer->mode != status->mode)
+		return "mode";
+	return peer->learn && peer->learn != status->learn ? "learn" : NULL;
+}
+
 bool group_degraded(const struct ipc_status *status)
 {
 	for (unsigned int i = 0; i < status->peers; i++)
-		if (failed_address(&status->peer[i]) || status->peer[i].bad_link.fault)
+		if (failed_address(&status->peer[i]) || status->peer[i].bad_link.fault ||
+		    mismatched_setting(status, &status->peer[i]))
 			return true;
 	return status->bad_link.fault || voters_able(status) < status->voters;
 }
@@ -182,6 +192,14 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 			used += snprintf(text + used, GROUP_HEALTH_MAX - used,
 					 "; node %u: no reliable reply at %s", status->peer[i].node,
 					 address_print(failed, address));
+	}
+	for (unsigned int i = 0; i < status->peers && used < GROUP_HEALTH_MAX; i++) {
+		const char *setting = mismatched_setting(status, &status->peer[i]);
+
+		if (setting)
+			used += snprintf(text + used, GROUP_HEALTH_MAX - used,
+					 "; node %u: its %s setting differs", status->peer[i].node,
+					 setting);
 	}
 	used += append_bad_link(text, used, status, status->node, status->bad_link);
 	for (unsigned int i = 0; i < status->peers; i++)

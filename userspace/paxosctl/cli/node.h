@@ -26,7 +26,9 @@ uint64_t node_lag(const struct ipc_status *status);
 unsigned int voters_able(const struct ipc_status *status);
 /* The address of a member that does not answer although its other one does, or NULL. */
 const union address *failed_address(const struct ipc_peer *peer);
-/* A voter is unable to vote, or a link or an address has failed. */
+/* The setting, mode or learn, in which @peer differs from this node; or NULL. */
+const char *mismatched_setting(const struct ipc_status *status, const struct ipc_peer *peer);
+/* A voter is unable to vote, a link or an address has failed, or the settings differ. */
 bool group_degraded(const struct ipc_status *status);
 /* Why voter @peer cannot vote: a reason code or its health.  NULL if it can, or is a learner. */
 const char *peer_obstacle(const struct ipc_peer *peer);
