@@ -71,6 +71,15 @@ bool address_parse(const char *text, union address *address)
 	return true;
 }
 
+const char *address_with_port(const char *text, char room[ADDRESS_INPUT_MAX])
+{
+	if (!*text || strchr(strchr(text, ']') ?: text, ':') ||
+	    snprintf(room, ADDRESS_INPUT_MAX, "%s:%u", text, ADDRESS_DEFAULT_PORT) >=
+	    ADDRESS_INPUT_MAX)
+		return text;
+	return room;
+}
+
 bool address_lacks_interface(const union address *address)
 {
 	return address->family == AF_INET6 && !address->v6.sin6_scope_id &&

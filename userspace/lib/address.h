@@ -16,9 +16,15 @@ union address {
 /* "[" 39 address "%" 15 scope "]:" 5 port and NUL, rounded up. */
 #define ADDRESS_TEXT_MAX 80
 
+#define ADDRESS_DEFAULT_PORT 7400
+/* A host name of 253 bytes, ":" 5 port and NUL, rounded up. */
+#define ADDRESS_INPUT_MAX 264
+
 #define ADDRESS_FORMS "ADDR:PORT or [IPv6]:PORT"
 
 bool address_parse(const char *text, union address *address);
+/* Returns @text, or a copy in @room with the default port if it has none. */
+const char *address_with_port(const char *text, char room[ADDRESS_INPUT_MAX]);
 /* Why that is no address, to end a message with: ": ..."; empty if there is no more to say. */
 const char *address_hint(const char *text);
 /* It is link-local, and nothing says on which link. */

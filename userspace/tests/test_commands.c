@@ -349,13 +349,13 @@ static void test_wrong_lines(void)
 	is_wrong("member kick kv 2", "unknown command 'member kick'");
 	is_wrong("member list", "an argument is missing");
 	is_wrong("member add kv 4", "an argument is missing");
-	is_wrong("member add kv 4 10.0.0.4", "is not an address");
+	is_wrong("member add kv 4 10.0.4", "is not an address");
 	is_wrong("member add kv x 10.0.0.4:7400", "'x' is not a node id");
 	is_wrong("member promote kv", "an argument is missing");
 	is_wrong("member promote kv 4 5", "too many arguments");
 	is_wrong("member remove kv -1", "unknown option");
 	is_wrong("member move kv 2", "an argument is missing");
-	is_wrong("member move kv 2 there", "is not an address");
+	is_wrong("member move kv 2 there:0", "is not an address");
 	is_wrong("member replace kv 2", "an argument is missing");
 	is_wrong("member replace kv 2 2", "cannot replace itself");
 	is_wrong("trim kv", "an argument is missing");

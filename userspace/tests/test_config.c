@@ -222,8 +222,8 @@ static void test_wrong_values(void)
 {
 	is_wrong("a device that is no path", "[group]\ndevice = vdb\n", 2, "not 'vdb'");
 	is_wrong("no device", "[group]\ndevice =\n", 2, "device expects a path");
-	is_wrong("an address without a port", "[group]\nlisten = 10.0.0.1\n", 2,
-		 "listen expects ADDR:PORT or [IPv6]:PORT, not '10.0.0.1': the port is missing");
+	is_wrong("a short address without a port", "[group]\nlisten = 10.0.1\n", 2,
+		 "listen expects ADDR:PORT or [IPv6]:PORT, not '10.0.1': an IPv4 address is four");
 	is_wrong("a port that is none", "[group]\nlisten = 10.0.0.1:70000\n", 2,
 		 "a port is a number from 1 to 65535");
 	is_wrong("a port that is none, of a peer", GROUP "[peer 2]\naddress = there:70000\n", 6,
@@ -390,6 +390,8 @@ static void test_places(void)
 		  GROUP "cluster = 01010101-0101-0101-0101-010101010102\n[peer 7]\n"
 		  "address = 10.0.0.1:7400\n", 7, CONF_BY_ADDRESS, "10.0.0.1:7400", 0);
 	tap_ok(conf_check_cluster(&conf) == EXIT_REFUSED, "and is not taken");
+	is_placed("the port has a default", "[group]\ndevice = /d\ninsecure = yes\n"
+		  "[peer 1]\naddress = 10.0.0.1\n", 1, CONF_BY_DISK, "10.0.0.1:7400", 0);
 	disk_node = 4;
 	is_misplaced("a node that has no address", COMMON, EXIT_USAGE, "(node 4) has no address");
 	disk_node = 0;

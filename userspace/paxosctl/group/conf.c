@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 
 #include <paxos/version.h>
 
@@ -46,6 +47,8 @@ static void report(const struct conf *conf, int code, unsigned int line, const c
 {
 	char problem[PROBLEM_MAX], where[16] = "";
 
+	if (conf->quiet)
+		return;
 	vsnprintf(problem, sizeof(problem), format, list);
 	if (line)
 		snprintf(where, sizeof(where), "%u:", line);
@@ -204,7 +207,7 @@ static int take_group_key(struct reading *reading, const char *key, const char *
 	return EXIT_DONE;
 }
 
-bool conf_parse_host(const char *value, struct conf_peer *peer)
+static bool parse_host(const char *value, struct conf_peer *peer)
 {
 	size_t length = strspn(value, HOST_BYTES);
 	uint64_t port;
@@ -219,15 +222,38 @@ bool conf_parse_host(const char *value, struct conf_peer *peer)
 	return true;
 }
 
+bool conf_parse_address(const char *value, struct conf_peer *peer)
+{
+	char room[ADDRESS_INPUT_MAX];
+
+	value = address_with_port(value, room);
+	return address_parse(value, &peer->address) ? address_is_host(&peer->address) :
+						      parse_host(value, peer);
+}
+
+bool conf_parse_second(const char *value, struct conf_peer *peer)
+{
+	char room[ADDRESS_INPUT_MAX];
+
+	return address_parse(address_with_port(value, room), &peer->second) &&
+	       address_is_host(&peer->second);
+}
+
+const char *conf_address_hint(const char *value)
+{
+	char room[ADDRESS_INPUT_MAX];
+
+	return address_hint(address_with_port(value, room));
+}
+
 static int take_address(struct reading *reading, struct conf_peer *peer, const char *value)
 {
 	if (peer->line)
 		return wrong(reading, "the address of node %u is already set on line %u",
 			     peer->node, peer->line);
-	if (address_parse(value, &peer->address) ? !address_is_host(&peer->address) :
-						   !conf_parse_host(value, peer))
+	if (!conf_parse_address(value, peer))
 		return wrong(reading, "address expects a unicast " ADDRESS_FORMS ", not '%s'%s",
-			     value, address_hint(value));
+			     value, conf_address_hint(value));
 	peer->line = reading->line;
 	return EXIT_DONE;
 }
@@ -238,9 +264,9 @@ static int take_second_address(struct reading *reading, struct conf_peer *peer, 
 	if (peer->second_line)
 		return wrong(reading, "the second address of node %u is already set on line %u",
 			     peer->node, peer->second_line);
-	if (!address_parse(value, &peer->second) || !address_is_host(&peer->second))
+	if (!conf_parse_second(value, peer))
 		return wrong(reading, "second_address expects a numeric unicast address and a port, as in 10.1.0.2:7400, not '%s'%s",
-			     value, address_hint(value));
+			     value, conf_address_hint(value));
 	peer->second_line = reading->line;
 	return EXIT_DONE;
 }
@@ -559,6 +585,21 @@ int conf_read(const char *name, struct conf *conf)
 int conf_read_strict(const char *name, struct conf *conf)
 {
 	return read_named(name, conf, true);
+}
+
+bool conf_peek(const char *path, struct conf *conf)
+{
+	struct stat status;
+	FILE *file;
+	int code;
+
+	*conf = (struct conf) { .quiet = true };
+	file = !stat(path, &status) && S_ISREG(status.st_mode) ? fopen(path, "re") : NULL;
+	if (!file)
+		return false;
+	code = read_file(conf, file, false);
+	fclose(file);
+	return !code;
 }
 
 const char *conf_quote_for(const char *value)

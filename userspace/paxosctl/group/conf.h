@@ -25,6 +25,7 @@ struct conf_peer {
 	unsigned int priority_line;	/* 0: its section sets none */
 	bool never_lead;
 	unsigned int leader_line;	/* 0: its section has no leader setting */
+	bool is_self;		/* @host is this host's own name, which resolves to loopback */
 	int error;		/* an exit status if @host did not resolve, because of @problem */
 	char problem[CONF_HOST_MAX + 2 * ADDRESS_TEXT_MAX + 64];
 };
@@ -50,6 +51,7 @@ struct conf {
 	struct conf_peer peer[PAXOS_NODES_MAX];	/* this node too, until conf_place() */
 	uint16_t node;				/* this one; 0: not known */
 	enum conf_known known;
+	bool quiet;				/* errors are not printed */
 	bool renumber;				/* the file may give the host a new node id */
 	struct conf_peer own;			/* its [peer] section, if there is one */
 	struct device_label disk;		/* of @device; no node: it is none's */
@@ -62,6 +64,8 @@ struct conf {
 int conf_read(const char *name, struct conf *conf);
 /* The same, but a setting that would be ignored is an error instead of a warning. */
 int conf_read_strict(const char *name, struct conf *conf);
+/* Reads the lines of the file @path, without checking that they agree.  False on any error. */
+bool conf_peek(const char *path, struct conf *conf);
 /* The quote to write around @value in a file, which may be empty; NULL if none can protect it. */
 const char *conf_quote_for(const char *value);
 
@@ -87,8 +91,11 @@ const struct conf_peer *conf_find_peer(const struct conf *conf, uint16_t node);
 /* The second address of @peer.  It has family 0 if the module that sent @status is too old. */
 const union address *conf_second_address(const struct conf_peer *peer,
 					 const struct ipc_status *status);
-/* Parses HOST:PORT into @peer, without resolving it. */
-bool conf_parse_host(const char *value, struct conf_peer *peer);
+/* These parse an address into @peer.  The port is optional, and a name is not resolved. */
+bool conf_parse_address(const char *value, struct conf_peer *peer);
+bool conf_parse_second(const char *value, struct conf_peer *peer);
+/* As address_hint(), for those two. */
+const char *conf_address_hint(const char *value);
 
 /* The same of a file that is not there yet: @text, which is changed, would be that of group @name. */
 int conf_read_text(const char *name, char *text, struct conf *conf);

@@ -32,9 +32,11 @@ static sa_family_t wanted_family(const struct conf *conf)
 {
 	if (conf->add.listen.family)
 		return conf->add.listen.family;
-	for (unsigned int i = 0; i < conf->peers; i++)
-		if (conf->peer[i].address.family)
-			return conf->peer[i].address.family;
+	/* This host's own name may have an IPv4 loopback address even in an IPv6 group. */
+	for (const struct conf_peer *at = conf->peer; at < conf->peer + conf->peers; at++)
+		if (at->address.family && (!at->host[0] || at->address.family == AF_INET6 ||
+					   !address_is_loopback(&at->address)))
+			return at->address.family;
 	return AF_UNSPEC;
 }
 
@@ -123,6 +125,20 @@ int conf_check_listen(const struct conf *conf)
 	return EXIT_DONE;
 }
 
+/* The only node whose name is this host's own, or 0. */
+static uint16_t find_by_name(const struct conf *conf)
+{
+	uint16_t node = 0;
+
+	for (unsigned int i = 0; i < conf->peers; i++) {
+		if (conf->peer[i].is_self && node)
+			return 0;
+		if (conf->peer[i].is_self)
+			node = conf->peer[i].node;
+	}
+	return node;
+}
+
 /* Of a disk that is not formatted yet; no node if none is here, or several are. */
 static void find_by_address(struct conf *conf)
 {
@@ -142,7 +158,9 @@ static void find_by_address(struct conf *conf)
 			found++;
 		}
 	}
-	if (found != 1)
+	if (!found)
+		node = find_by_name(conf);
+	if (found > 1 || !node)
 		return;
 	conf->node = node;
 	conf->known = CONF_BY_ADDRESS;
@@ -239,6 +257,12 @@ static int take_own(struct conf *conf, unsigned int at)
 	bool explicit = listen->family;
 	char text[ADDRESS_TEXT_MAX];
 
+	/* Only the other hosts know which of this host's addresses its name stands for. */
+	if (!listen->family && own.is_self && !own.second.family) {
+		listen->family = wanted_family(conf) ?: AF_INET;
+		listen->v4.sin_port = htons(own.port);
+		conf->line[SETTING(listen)] = own.line;
+	}
 	if (!listen->family && own.error && !own.second.family)
 		return conf_fail(conf, own.error, own.line,
 				 "%s; this node needs its own address: correct /etc/hosts or DNS, or set listen = 0.0.0.0:%u in [group]",

@@ -17,6 +17,7 @@
 #include "../commands.h"
 #include "candidate.h"
 #include "goal.h"
+#include "hostname.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "peers.h"
@@ -314,24 +315,29 @@ static int member_replace_run(const struct args *args)
 }
 
 static json_t *members_json(const char *group, const struct ipc_peer *list, unsigned int count,
-			    uint64_t slot)
+			    uint64_t slot, const struct hostnames *names)
 {
 	json_t *array = json_array();
 
-	for (unsigned int i = 0; i < count; i++)
+	for (unsigned int i = 0; i < count; i++) {
 		json_array_append_new(array, peer_json(&list[i]));
+		hostname_json(json_array_get(array, i), names, list[i].node);
+	}
 	return json_pack("{s:s,s:I,s:o}", "group", group, "slot", (json_int_t)slot,
 			 "members", array);
 }
 
-static void print_members(const struct ipc_peer *list, unsigned int count)
+static void print_members(const struct ipc_peer *list, unsigned int count,
+			  const struct hostnames *names)
 {
 	static const char * const head[] = { "ID", "ADDRESS", "VOTER", "HEALTH", "CHOSEN", "DISK" };
 	char text[ADDRESS_TEXT_MAX], disk[UUID_TEXT_MAX];
-	struct table *table = table_new(6);
+	struct table *table = table_new(6 + !!names->count);
 
 	for (int i = 0; count && i < 6; i++)
 		table_cell(table, COLOR_HEAD, "%s", head[i]);
+	if (count)
+		hostname_cell(table, names, 0);
 	for (unsigned int i = 0; i < count; i++) {
 		table_cell(table, COLOR_NONE, "%u", list[i].node);
 		table_cell(table, COLOR_NONE, "%s", address_print(&list[i].address, text));
@@ -341,12 +347,15 @@ static void print_members(const struct ipc_peer *list, unsigned int count)
 		table_cell(table, COLOR_NONE, "%" PRIu64, list[i].chosen);
 		table_cell(table, COLOR_NONE, "%s",
 			   list[i].confirmed ? text_uuid(list[i].disk, disk) : "-");
+		hostname_cell(table, names, list[i].node);
 	}
 	table_print(table);
 }
 
 static int member_list_run(const struct args *args)
 {
+	struct hostnames names = { 0 };
+	struct ipc_status status;
 	struct ipc_peer *list;
 	unsigned int count;
 	uint64_t slot;
@@ -358,13 +367,15 @@ static int member_list_run(const struct args *args)
 	error = ipc_member_list(ipc, args->word[0], &list, &count, &slot);
 	if (error)
 		return ipc_fail(ipc, error);
+	if (!ipc_status(ipc, args->word[0], &status))
+		hostnames_find(&names, &status);
 	if (settings.json) {
-		print_json(members_json(args->word[0], list, count, slot));
+		print_json(members_json(args->word[0], list, count, slot, &names));
 	} else if (settings.brief) {
 		for (unsigned int i = 0; i < count; i++)
 			printf("%u\n", list[i].node);
 	} else {
-		print_members(list, count);
+		print_members(list, count, &names);
 	}
 	free(list);
 	return EXIT_DONE;

@@ -92,9 +92,11 @@ void resolve_reject_loopback(struct conf_peer *peer)
 {
 	char text[ADDRESS_TEXT_MAX];
 
-	if (peer->host[0] && address_is_loopback(&peer->address))
-		reject(peer, EXIT_USAGE, "%s resolves to %s, which other hosts cannot reach",
-		       peer->host, address_print(&peer->address, text));
+	if (!peer->host[0] || !address_is_loopback(&peer->address))
+		return;
+	peer->is_self = !strstr(peer->host, "localhost");
+	reject(peer, EXIT_USAGE, "%s resolves to %s, which other hosts cannot reach", peer->host,
+	       address_print(&peer->address, text));
 }
 
 void resolve_for(struct conf_peer *peer, const union address *listen)
@@ -108,15 +110,16 @@ int resolve_argument(const struct args *args, int at, union address *address)
 {
 	const char *text = args->word[at];
 	struct conf_peer peer = { 0 };
+	char room[ADDRESS_INPUT_MAX];
 	struct ipc_status status;
 	struct ipc *ipc;
 	int error, code;
 
-	if (address_parse(text, address))
+	if (address_parse(address_with_port(text, room), address))
 		return EXIT_DONE;
-	if (!conf_parse_host(text, &peer))
+	if (!conf_parse_address(text, &peer))
 		return args_fail(args, "'%s' is not an address: use " ADDRESS_FORMS "%s", text,
-				 address_hint(text));
+				 conf_address_hint(text));
 	ipc = ipc_get(&code);
 	if (!ipc)
 		return code;

@@ -15,7 +15,7 @@ void resolve_reject_loopback(struct conf_peer *peer);
 /* Both steps, for a peer of a node that listens on @listen. */
 void resolve_for(struct conf_peer *peer, const union address *listen);
 
-/* Argument @at as ADDR:PORT or HOST:PORT, for the group in argument 0.  An exit status. */
+/* Argument @at as an address or a host name, for the group in argument 0.  An exit status. */
 int resolve_argument(const struct args *args, int at, union address *address);
 
 void address_from_socket(union address *address, const struct sockaddr *from, in_port_t port);

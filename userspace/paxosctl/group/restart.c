@@ -40,8 +40,7 @@ void restart_remember(const struct ipc_group *group, const char *file)
 		marker_link(&marker, strncmp(file, "/etc/", 5) ? path : file);
 }
 
-/* The file that the node was configured from, or else the one that its service would read. */
-static bool find_file(const struct ipc_status *status, char path[PATH_MAX])
+bool restart_find_file(const struct ipc_status *status, char path[PATH_MAX])
 {
 	char standard[PATH_MAX];
 	struct marker marker;
@@ -182,7 +181,7 @@ const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_
 	if (status->reason_code == PAXOS_REASON_JOURNAL_DELETED)
 		return "its journal file was deleted; see paxosctl status";
 	/* Only root can read the keys. */
-	if (geteuid() || !find_file(status, path))
+	if (geteuid() || !restart_find_file(status, path))
 		return NULL;
 	fflush(NULL);
 	signal(SIGCHLD, SIG_DFL);

@@ -2,6 +2,8 @@
 #ifndef PAXOSCTL_RESTART_H
 #define PAXOSCTL_RESTART_H
 
+#include <limits.h>
+
 #include "../../lib/ipc.h"
 
 #define RESTART_TEXT_MAX 512
@@ -14,5 +16,7 @@ void restart_remember(const struct ipc_group *group, const char *file);
  * host names, and can take a few seconds.
  */
 const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_TEXT_MAX]);
+/* The file that the node was configured from, or else the one that its service would read. */
+bool restart_find_file(const struct ipc_status *status, char path[PATH_MAX]);
 
 #endif

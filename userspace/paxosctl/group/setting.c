@@ -29,10 +29,11 @@ static bool parse_cluster(struct value *value)
 
 static bool parse_listen(struct value *value)
 {
-	const char *text = value->text;
+	char room[ADDRESS_INPUT_MAX];
+	const char *text = address_with_port(value->text, room);
 
 	return (address_parse(text, value->field) && !address_lacks_interface(value->field)) ||
-	       value_refuse(value, "expects " ADDRESS_FORMS ", not '%s'%s", text,
+	       value_refuse(value, "expects " ADDRESS_FORMS ", not '%s'%s", value->text,
 			    *text != ':' && *text != '*' ? address_hint(text) :
 			    ": to listen on all addresses, write 0.0.0.0:PORT or [::]:PORT");
 }

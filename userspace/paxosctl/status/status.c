@@ -16,6 +16,7 @@
 #include "../group/keys.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
+#include "../group/hostname.h"
 #include "../group/peers.h"
 #include "../cli/text.h"
 #include "../log/claim.h"
@@ -82,11 +83,14 @@ static json_t *bad_link_json(struct ipc_bad_link link)
 static json_t *peers_json(const struct ipc_status *status)
 {
 	json_t *array = json_array();
+	struct hostnames names;
 
+	hostnames_find(&names, status);
 	for (unsigned int i = 0; i < status->peers; i++) {
 		const struct ipc_peer *peer = &status->peer[i];
 		json_t *json = peer_json(peer);
 
+		hostname_json(json, &names, peer->node);
 		put_integer(json, "lag", peer_lag(peer, status->chosen));
 		json_object_set_new(json, "can_vote", json_boolean(peer->can_vote));
 		json_object_set_new(json, "reason_code", reason_json(peer->reason_code));
@@ -425,6 +429,7 @@ static void print_status(struct ipc_status *status)
 		"ID", "ADDRESS", "ROLE", "VOTER", "HEALTH", "HEARD", "RTT", "CHOSEN", "DURABLE",
 		"LAG", "DISK USED", "VERSION", "LOSS", "WINDOW",
 	};
+	struct hostnames names;
 	struct table *table;
 
 	if (settings.brief) {
@@ -435,12 +440,17 @@ static void print_status(struct ipc_status *status)
 	}
 	print_header(status);
 	drop_former_members(status);
-	table = table_new(sizeof(head) / sizeof(head[0]));
+	hostnames_find(&names, status);
+	table = table_new(sizeof(head) / sizeof(head[0]) + !!names.count);
 	for (size_t i = 0; i < sizeof(head) / sizeof(head[0]); i++)
 		table_cell(table, COLOR_HEAD, "%s", head[i]);
+	hostname_cell(table, &names, 0);
 	own_row(table, status);
-	for (unsigned int i = 0; i < status->peers; i++)
+	hostname_cell(table, &names, status->node);
+	for (unsigned int i = 0; i < status->peers; i++) {
 		peer_row(table, status, &status->peer[i]);
+		hostname_cell(table, &names, status->peer[i].node);
+	}
 	table_print(table);
 	peer_print_networks(status->peer, status->peers);
 	applications_print(status);
