@@ -13,6 +13,7 @@
 #include <uuid/uuid.h>
 
 #include "../commands.h"
+#include "../procedure/file.h"
 #include "conf.h"
 #include "groups.h"
 #include "../cli/output.h"
@@ -146,6 +147,13 @@ static int check_device(const struct conf *conf)
 			 "%s is not a block device or a regular file", conf->device);
 }
 
+static void warn_of_idle_settings(const struct conf *conf)
+{
+	if (conf->add.gid_snapshots && !conf->add.shared)
+		conf_warn(conf, conf->line[SETTING(gid_snapshots)],
+			  "gid-snapshots has no effect without gid: set gid to the application's Unix group");
+}
+
 static int config_check_run(const struct args *args)
 {
 	struct conf conf;
@@ -163,6 +171,7 @@ static int config_check_run(const struct args *args)
 		code = check_keys(&conf);
 	if (code)
 		return code;
+	warn_of_idle_settings(&conf);
 	if (settings.json)
 		print_json(conf_json(&conf));
 	else if (!settings.brief)
@@ -181,12 +190,15 @@ static bool keep_first(struct value *value)
 	return *(const char **)value->field || value_text(value);
 }
 
+/* The settings for the file.  Their name is that of the file itself. */
 #define OPTIONS_OF struct ipc_group_add
 static const struct option_row config_new_options[] = {
 	{ "key-file", "FILE", "encrypt with this key; otherwise the group is unprotected",
 	  AS(keep_first, key_file) },
 	{ "locks", NULL, "make it a lock group", AS_FLAG(locks) },
 	{ KERNEL_OPTION },
+	{ "output", "FILE", "create this file instead of printing; never overwrites one",
+	  AS_TEXT(name) },
 	{ 0 },
 };
 
@@ -257,8 +269,12 @@ static int config_new_run(const struct args *args)
 	text = write_conf(args, &add);
 	copy = must(strdup(text));
 	code = conf_read_text("the new file", copy, &conf);
-	if (!code)
+	if (!code && add.name)
+		code = file_create(add.name, text, strlen(text));
+	else if (!code)
 		fputs(text, stdout);
+	if (!code && !add.key_file)
+		warning("without --key-file, any host on the network can read and change the log");
 	free(copy);
 	free(text);
 	return code;

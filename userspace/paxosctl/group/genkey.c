@@ -13,6 +13,8 @@
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "../procedure/file.h"
+#include "../procedure/step.h"
 #include "keyfile.h"
 
 /* A file that was just made for it is for nobody else's eyes; key files must not be. */
@@ -24,23 +26,65 @@ static void hide_output(void)
 		fchmod(STDOUT_FILENO, S_IRUSR | S_IWUSR);
 }
 
+int keyfile_draw(uint8_t key[PAXOS_KEY_SIZE])
+{
+	/* So few bytes come whole, once the kernel has gathered its randomness. */
+	if (getrandom(key, PAXOS_KEY_SIZE, 0) != PAXOS_KEY_SIZE)
+		return fail(EXIT_REFUSED, "cannot get random bytes: %s", strerror(errno));
+	return EXIT_DONE;
+}
+
 int keyfile_generate(char **text)
 {
 	uint8_t key[PAXOS_KEY_SIZE];
+	int code = keyfile_draw(key);
 
-	/* So few bytes come whole, once the kernel has gathered its randomness. */
-	if (getrandom(key, sizeof(key), 0) != sizeof(key))
-		return fail(EXIT_REFUSED, "cannot get random bytes: %s", strerror(errno));
+	if (code)
+		return code;
 	*text = text_base64(key, sizeof(key));
 	explicit_bzero(key, sizeof(key));
 	return EXIT_DONE;
 }
 
+int keyfile_create(const char *path, const uint8_t key[PAXOS_KEY_SIZE])
+{
+	char *text = text_base64(key, PAXOS_KEY_SIZE);
+	size_t length = strlen(text);
+	int code;
+
+	text[length] = '\n';
+	code = file_create(path, text, length + 1);
+	explicit_bzero(text, length);
+	free(text);
+	return code;
+}
+
+/* An existing key is kept, because a group may depend on it. */
+static int ensure_key(const char *path)
+{
+	uint8_t key[PAXOS_KEY_SIZE];
+	int code;
+
+	step_reset();
+	if (!access(path, F_OK)) {
+		code = keyfile_read(path, key);
+	} else {
+		step("key", "creating %s", path);
+		code = keyfile_draw(key) ?: keyfile_create(path, key);
+	}
+	explicit_bzero(key, sizeof(key));
+	return code ?: step_finish(json_pack("{s:o}", "file", json_text(path)), "%s holds a key",
+				   path);
+}
+
 static int genkey_run(const struct args *args)
 {
 	char *text = NULL;
-	int code = args_words(args, 0, 0) ?: keyfile_generate(&text);
+	int code = args_words(args, 0, 1);
 
+	if (!code && args->count)
+		return ensure_key(args->word[0]);
+	code = code ?: keyfile_generate(&text);
 	if (!text)
 		return code;
 	hide_output();
@@ -53,4 +97,5 @@ static int genkey_run(const struct args *args)
 	return EXIT_DONE;
 }
 
-COMMAND(genkey, "genkey", genkey_run, CATEGORY_KEYS, "", "print a new random key", .example = "");
+COMMAND(genkey, "genkey", genkey_run, CATEGORY_KEYS, "[FILE]",
+	"create a key file unless it exists, or print a new key", .example = "/etc/paxos/kv.key");

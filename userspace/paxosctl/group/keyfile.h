@@ -11,6 +11,9 @@
  * Who has it wipes it.
  */
 int keyfile_read(const char *path, uint8_t key[PAXOS_KEY_SIZE]);
+/* These generate a random key, and write one to a new file.  An exit status. */
+int keyfile_draw(uint8_t key[PAXOS_KEY_SIZE]);
+int keyfile_create(const char *path, const uint8_t key[PAXOS_KEY_SIZE]);
 /* A new key as genkey prints it; the caller wipes and frees *@text.  An exit status. */
 int keyfile_generate(char **text);
 

@@ -5,10 +5,13 @@
  * Text is a header and a table with one row per node, this node first; JSON,
  * which programs rely on, is one object for a named group, an array of them for all.
  */
+#include <errno.h>
+#include <glob.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../../lib/names.h"
 #include "../application/show.h"
@@ -501,6 +504,38 @@ static int check(const struct ipc_status *list, unsigned int count, bool strict)
 	return code;
 }
 
+#define STOPPED_TEXT "%s configures it, but it is not running: run systemctl start paxos@%s, or paxosctl up %s"
+
+static int fail_status(struct ipc *ipc, int error, const char *group)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), CONF_FOLDER "/%s.conf", group);
+	if (error != -ENOENT || access(path, F_OK))
+		return ipc_fail(ipc, error);
+	return fail(EXIT_MISSING, "no group %s here: " STOPPED_TEXT, group, path, group, group);
+}
+
+static void print_stopped(const struct ipc_status *list, unsigned int count)
+{
+	glob_t files;
+
+	if (glob(CONF_FOLDER "/*.conf", 0, NULL, &files))
+		return;
+	for (char **path = files.gl_pathv; *path; path++) {
+		char *group = must(strdup(strrchr(*path, '/') + 1));
+		bool running = false;
+
+		*strrchr(group, '.') = '\0';
+		for (unsigned int i = 0; i < count; i++)
+			running |= !strcmp(list[i].group, group);
+		if (!running)
+			output_line("group %s: " STOPPED_TEXT, group, *path, group, group);
+		free(group);
+	}
+	globfree(&files);
+}
+
 static int check_all(struct ipc *ipc, bool strict)
 {
 	struct ipc_status *list;
@@ -537,6 +572,8 @@ static int status_all(struct ipc *ipc)
 		}
 		if (!count && !settings.brief)
 			puts("no groups in this network namespace");
+		if (!settings.brief)
+			print_stopped(list, count);
 	}
 	free(list);
 	return EXIT_DONE;
@@ -561,7 +598,7 @@ static int status_run(const struct args *args)
 		return checks ? check_all(ipc, strict) : status_all(ipc);
 	error = ipc_status(ipc, args->word[0], &status);
 	if (error)
-		return ipc_fail(ipc, error);
+		return fail_status(ipc, error, args->word[0]);
 	if (checks)
 		return check(&status, 1, strict);
 	if (settings.json)
