@@ -6,7 +6,7 @@
 add_tiers test library-model:30 library-backend:3 library-database:4
 add_tiers check library-model:30 library:69 library-backend:3 library-database:4
 add_tiers lab library-long:580 library-mutants:200 library-powercuts:500 library-upgrade:230 \
-	library-saturation:40
+	library-saturation:40 library-enroll:40
 [ -z "${LONG-}" ] || add_tiers lab library-sqlite-scale:1200
 need history library-upgrade
 background_tiers+=(library-model library-mutants)
@@ -22,6 +22,7 @@ tier_library-backend() { tests/library/backend/run; }
 tier_library-database() { tests/library/database/run; }
 tier_library-model() { make -s -C tests/library check; }
 tier_library() { library_tests full 900 "conformance campaign health"; }
+tier_library-enroll() { library_tests full 600 enroll; }
 tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
 
 tier_library-saturation() {

@@ -17,7 +17,8 @@
 /* In the order of the help.  Commands with the same first word must be adjacent. */
 static const struct command *const commands[] = {
 	&propose_command, &learn_command, &status_command, &barrier_command, &sandbox_up_command,
-	&sandbox_stop_command, &sandbox_start_command, &sandbox_down_command, &config_new_command,
+	&sandbox_stop_command, &sandbox_start_command, &sandbox_down_command,
+	&create_command, &join_command, &config_new_command,
 	&config_check_command, &config_diff_command, &init_command, &up_command, &down_command,
 	&lock_command, &locks_command, &move_command, &standby_command, &wait_command, &top_command,
 	&monitor_command, &stats_command, &bench_command, &member_list_command, &member_add_command,
@@ -96,7 +97,7 @@ static const char *other_name(const char *word)
 {
 	static const char *const names[][2] = {
 		{ "start", "up" }, { "stop", "down" },
-		{ "reload", "up --reload" }, { "create", "group add" }, { "delete", "group del" },
+		{ "reload", "up --reload" }, { "delete", "group del" },
 		{ "list", "group list" }, { "ls", "group list" }, { "get", "learn" },
 		{ "read", "learn" }, { "log", "learn" }, { "put", "propose" },
 		{ "set", "propose" }, { "write", "propose" }, { "append", "propose" },

@@ -71,6 +71,13 @@ no_file_needs_an_edit() {
 	done
 }
 
+# Host 3 has both addresses, and the files of the others list the old one.
+real_move() {
+	comes_true 5 uses 1 3 "$(address 3)" &&
+		lacks "not answered" eval 'px 1 member move kv 3 10.1.0.33:7400 2>&1' &&
+		uses 1 3 "$(address 3)"
+}
+
 other_mode() {
 	stop_node 3 && sed -i '1a mode = basic' "$(conf 3)" && px 3 up "$(conf 3)" &&
 		comes_true 20 refuses 4 "node 3: its mode setting differs" px 1 status kv --strict
@@ -84,6 +91,7 @@ ok "a candidate is used once it answers" candidate_answers
 ok "member add reports a mistyped address" mistyped_add
 ok "member move reports a mistyped address, which is not used" mistyped_move
 ok "a replacement needs no edit, also after trims and restarts" no_file_needs_an_edit
+ok "a recorded address is probed, and the file's stays in use" real_move
 ok "a node with another mode degrades the group" other_mode
 at 3 ip addr del 10.1.0.33/24 dev eth0
 begin "end of addresses"

@@ -526,8 +526,7 @@ static int read_file(struct conf *conf, FILE *file, bool strict)
 	return code;
 }
 
-/* @name is the group's, or that of its file, which is named after it. */
-static int find_file(const char *name, struct conf *conf)
+int conf_locate(const char *name, struct conf *conf)
 {
 	const char *slash = strrchr(name, '/'), *base = slash ? slash + 1 : name;
 	size_t length = strlen(base);
@@ -544,6 +543,7 @@ static int find_file(const char *name, struct conf *conf)
 		return fail(EXIT_USAGE, "'%.*s' is not a valid group name (%s): use 1 to %u letters, "
 			    "digits, _, . and -", (int)length, base, conf->path, PAXOS_NAME_MAX);
 	memcpy(conf->group, base, length);
+	conf->add.name = conf->group;
 	return EXIT_DONE;
 }
 
@@ -564,8 +564,7 @@ static int read_named(const char *name, struct conf *conf, bool strict)
 	int code;
 
 	memset(conf, 0, sizeof(*conf));
-	conf->add.name = conf->group;
-	code = find_file(name, conf);
+	code = conf_locate(name, conf);
 	if (code)
 		return code;
 	file = fopen(conf->path, "re");
@@ -613,6 +612,13 @@ const char *conf_quote_for(const char *value)
 	if (!needed)
 		return "";
 	return !strchr(value, '"') ? "\"" : !strchr(value, '\'') ? "'" : NULL;
+}
+
+void conf_write_setting(FILE *file, const char *key, const char *value)
+{
+	const char *quote = conf_quote_for(value) ?: "";
+
+	fprintf(file, "%s = %s%s%s\n", key, quote, value, quote);
 }
 
 /*

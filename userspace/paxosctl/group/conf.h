@@ -3,6 +3,7 @@
 #define PAXOSCTL_CONF_H
 
 #include <limits.h>
+#include <stdio.h>
 
 #include "../disk/device.h"
 #include "../../lib/ipc.h"
@@ -68,6 +69,9 @@ int conf_read_strict(const char *name, struct conf *conf);
 bool conf_peek(const char *path, struct conf *conf);
 /* The quote to write around @value in a file, which may be empty; NULL if none can protect it. */
 const char *conf_quote_for(const char *value);
+void conf_write_setting(FILE *file, const char *key, const char *value);
+/* Only sets the path and the group of the zeroed @conf from @name, as conf_read() would. */
+int conf_locate(const char *name, struct conf *conf);
 
 /*
  * Which of its nodes is this host, and where are the others?  @node: that of the group
@@ -77,6 +81,8 @@ const char *conf_quote_for(const char *value);
  * An exit status, as above.
  */
 int conf_place(struct conf *conf, uint16_t node);
+/* Only resolves the names, and sets @node to the peer at this host's address, or to 0. */
+void conf_identify(struct conf *conf);
 /* Fails if a peer's name did not resolve. */
 int conf_require_names(const struct conf *conf);
 /* Fails if this host cannot listen on the node's address. */

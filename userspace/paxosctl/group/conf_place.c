@@ -166,6 +166,13 @@ static void find_by_address(struct conf *conf)
 	conf->known = CONF_BY_ADDRESS;
 }
 
+void conf_identify(struct conf *conf)
+{
+	conf->node = 0;
+	resolve_names(conf);
+	find_by_address(conf);
+}
+
 /* A disk of another cluster says nothing of this one. */
 static bool is_other_cluster(const struct conf *conf)
 {

@@ -213,13 +213,6 @@ static int check_writable(const char *value)
 	return EXIT_DONE;
 }
 
-static void write_setting(FILE *file, const char *key, const char *value)
-{
-	const char *quote = conf_quote_for(value) ?: "";
-
-	fprintf(file, "%s = %s%s%s\n", key, quote, value, quote);
-}
-
 static char *write_conf(const struct args *args, const struct ipc_group_add *add)
 {
 	char cluster[UUID_TEXT_MAX], *text = NULL;
@@ -229,14 +222,14 @@ static char *write_conf(const struct args *args, const struct ipc_group_add *add
 
 	uuid_generate_random(drawn);
 	fputs("[group]\n", file);
-	write_setting(file, "device", args->word[0]);
-	write_setting(file, "cluster", text_uuid(drawn, cluster));
+	conf_write_setting(file, "device", args->word[0]);
+	conf_write_setting(file, "cluster", text_uuid(drawn, cluster));
 	if (add->locks)
 		fputs("locks = yes\n", file);
 	if (add->kernel)
-		write_setting(file, "kernel", text_kernel(add->kernel));
+		conf_write_setting(file, "kernel", text_kernel(add->kernel));
 	if (add->key_file)
-		write_setting(file, "key_file", add->key_file);
+		conf_write_setting(file, "key_file", add->key_file);
 	else
 		fputs("insecure = yes\t; datagrams are neither encrypted nor authenticated\n",
 		      file);
@@ -244,9 +237,9 @@ static char *write_conf(const struct args *args, const struct ipc_group_add *add
 		char *second = must(strdup(args->word[i])), *first = strsep(&second, ",");
 
 		fprintf(file, "\n[peer %d]\n", i);
-		write_setting(file, "address", first);
+		conf_write_setting(file, "address", first);
 		if (second)
-			write_setting(file, "second_address", second);
+			conf_write_setting(file, "second_address", second);
 		free(first);
 	}
 	fclose(file);

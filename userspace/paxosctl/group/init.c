@@ -221,6 +221,15 @@ static int await_verdict(const struct up *up)
 	return EXIT_DONE;
 }
 
+int init_await_verdict(const char *file)
+{
+	struct up up;
+	int code = up_open(&up, file, true) ?: conf_place(&up.conf, up.group.node);
+
+	up.running = false;
+	return code ?: await_verdict(&up);
+}
+
 /* Members reach this node at the address of its [peer] section, which NAT may translate. */
 static void print_join_hint(const struct conf *conf)
 {

@@ -18,6 +18,7 @@
 #include "candidate.h"
 #include "goal.h"
 #include "hostname.h"
+#include "member.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "peers.h"
@@ -168,6 +169,26 @@ static int run_change(struct change *change, struct ipc_result *result)
 			    "start the application there, which fetches a snapshot" :
 			    "install an application snapshot there, run paxosctl snapshot-installed");
 	return queued_judge(&change->queued, error, result);
+}
+
+int member_ensure(const char *group, uint8_t op, uint16_t node, uint16_t other)
+{
+	struct change change = {
+		.request = { .op = op, .node = node, .other = other }, .watched = other ?: node,
+	};
+	struct settings saved = settings;
+	struct ipc_result result;
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	if (!ipc)
+		return code;
+	settings.idempotent = true;
+	settings.force = false;
+	queued_start(&change.queued, ipc, group, TIMEOUT_MS);
+	code = run_change(&change, &result);
+	settings = saved;
+	return code;
 }
 
 static const char *op_name(unsigned int op)

@@ -166,9 +166,27 @@ static void remember_start(const struct up *up)
 			marker.path, strerror(-error));
 }
 
+/* Only a node that cannot work counts, because the file may have edits that await a reload. */
+bool up_is_incomplete(const struct up *up)
+{
+	const struct conf *conf = &up->conf;
+	struct ipc_status status;
+	unsigned int given = 0;
+
+	if (conf->add.locks && lock_is_detached(conf->group))
+		return true;
+	if (ipc_status(up->ipc, conf->group, &status) ||
+	    (status.state != PAXOS_STATE_STARTING && status.state != PAXOS_STATE_UNCONFIRMED &&
+	     status.state != PAXOS_STATE_JOINING))
+		return false;
+	for (unsigned int i = 0; i < status.peers; i++)
+		given += !!status.peer[i].given.family;
+	return given + !!conf_find_peer(conf, status.node) < conf->peers;
+}
+
 int up_start(struct up *up)
 {
-	int code = start_in_context(up);
+	int code = up->running ? group_attach(&up->conf.add) : start_in_context(up);
 
 	if (code)
 		return code;
@@ -177,10 +195,10 @@ int up_start(struct up *up)
 	for (unsigned int i = 0; !code && i < up->conf.peers; i++)
 		if (!up->left_out[i])
 			code = add_peer(up, i);
-	if (code) {
+	if (code && !up->running)
 		group_stop(up->ipc, up->conf.group);
+	if (code)
 		return code;
-	}
 	remember_start(up);
 	restart_remember(&up->group, up->conf.path);
 	warn_of_retired_key(up);

@@ -23,10 +23,15 @@ struct up {
 int up_open(struct up *up, const char *name, bool must_run);
 /* Places the file (conf_place()) and reads its keys, which the caller has to wipe. */
 int up_prepare(struct up *up);
-/* Starts the group with its peers, completely or not at all. */
+/* Starts the group with its peers, completely or not at all, or completes an interrupted start. */
 int up_start(struct up *up);
 /* paxosctl init FILE --size SIZE, without its output and without waiting for the peers. */
 int init_node(const char *file, uint64_t size);
+/* Gives an existing group time to reject the new node of @file, which is running. */
+int init_await_verdict(const char *file);
+
+/* Was the start of the running group interrupted?  Call it before up_prepare(). */
+bool up_is_incomplete(const struct up *up);
 
 json_t *up_json(const struct up *up);
 void up_print(const struct up *up);

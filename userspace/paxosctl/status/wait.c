@@ -25,6 +25,7 @@
 #include "../cli/text.h"
 #include "../group/restart.h"
 #include "verdict.h"
+#include "wait.h"
 
 #define POLL_MS 50
 #define OLD_MARGIN_MS 1000	/* for module 0.1.0, which does not report its heartbeat */
@@ -43,7 +44,7 @@ struct wait {
 	uint64_t asked_us;	/* when the current status was requested */
 	uint64_t start_us;
 	bool last;		/* the timeout has passed */
-	const struct verdict *verdict;	/* of the current status */
+	struct verdict verdict;	/* of the current status */
 	struct safe_since safe;
 	bool (*reached)(struct wait *wait, const struct ipc_status *status);
 };
@@ -63,7 +64,7 @@ static bool is_leader_known(struct wait *wait, const struct ipc_status *status)
 static bool is_ready(struct wait *wait, const struct ipc_status *status)
 {
 	(void)status;
-	return !wait->verdict->unusable[0];
+	return !wait->verdict.unusable[0];
 }
 
 /* An application that belongs on this host has not run since the node started. */
@@ -96,7 +97,7 @@ static bool is_restored(struct wait *wait, const struct ipc_status *status)
 	uint64_t waited_ms = (wait->asked_us - wait->start_us) / 1000;
 	bool proven = !reports_pending(status);
 
-	if (wait->verdict->unready[0] || missing_application(status))
+	if (wait->verdict.unready[0] || missing_application(status))
 		return false;
 	for (struct application app = { 0 }; application_next(status, &app);)
 		proven &= app.replica->condition == CONDITION_READY &&
@@ -177,7 +178,7 @@ static int check_restart(struct ipc *ipc, const char *group)
 		    status.node, group, obstacle);
 }
 
-static int parse_condition(const struct args *args, struct wait *wait)
+static void select_condition(const char *what, struct wait *wait)
 {
 	static const struct wait known[] = {
 		{ .what = "ready", .reached = is_ready },
@@ -187,11 +188,17 @@ static int parse_condition(const struct args *args, struct wait *wait)
 		{ .what = "safe-to-stop", .reached = is_safe_to_stop },
 		{ .what = "chosen", .reached = is_chosen },
 	};
-	int code;
 
 	for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++)
-		if (!strcmp(args->word[1], known[i].what))
+		if (!strcmp(what, known[i].what))
 			*wait = known[i];
+}
+
+static int parse_condition(const struct args *args, struct wait *wait)
+{
+	int code;
+
+	select_condition(args->word[1], wait);
 	if (!wait->what)
 		return args_fail(args, "cannot wait for '%s'", args->word[1]);
 	if (wait->reached != is_chosen)
@@ -223,7 +230,7 @@ static int print_reached(const struct wait *wait, const struct ipc_status *statu
 
 static int timed_out(const struct wait *wait, const struct ipc_status *status, int timeout_ms)
 {
-	const char *reason = status->reason[0] ? wait->verdict->reason : wait->verdict->unready;
+	const char *reason = status->reason[0] ? wait->verdict.reason : wait->verdict.unready;
 	char what[48], health[GROUP_HEALTH_MAX];
 
 	if (!*reason && wait->reached == is_restored)
@@ -249,17 +256,55 @@ static int timed_out(const struct wait *wait, const struct ipc_status *status, i
 		    *reason ? ": " : "", reason);
 }
 
-static int wait_run(const struct args *args)
+static int await(struct ipc *ipc, const char *group, struct wait *wait, int default_ms,
+		 struct ipc_status *status)
 {
 	static const struct timespec pause = { .tv_nsec = POLL_MS * 1000000l };
-	int timeout_ms = settings.timeout_ms ? settings.timeout_ms : TIMEOUT_MS;
+	int timeout_ms = settings.timeout_ms ?: default_ms;
 	uint64_t end_us = now_us() + timeout_ms * 1000ull;
 	struct health_watch watch = { 0 };
+
+	wait->start_us = now_us();
+	for (;;) {
+		int error;
+
+		wait->asked_us = now_us();
+		wait->last = wait->asked_us >= end_us;
+		error = ipc_status(ipc, group, status);
+		if (error)
+			return ipc_fail(ipc, error);
+		health_watch(&watch, status, wait->asked_us);
+		verdict_of(status, &wait->verdict);
+		if (wait->reached(wait, status))
+			return EXIT_DONE;
+		if (wait->reached == is_leader_known && is_basic(status))
+			return fail(EXIT_UNHEALTHY, "group %s is in basic mode, which has no leader",
+				    status->group);
+		if (wait->reached == is_safe_to_stop && status->voter &&
+		    (status->voters == 1 || status->voters == 2))
+			return fail(EXIT_UNHEALTHY, "group %s has %s, so stopping this node always breaks its quorum; tolerating a failure takes 3 voters",
+				    status->group, status->voters == 1 ? "1 voter" : "2 voters");
+		if (wait->last)
+			return timed_out(wait, status, timeout_ms);
+		nanosleep(&pause, NULL);
+	}
+}
+
+int wait_for(struct ipc *ipc, const char *group, const char *what, int default_ms,
+	     struct ipc_status *status)
+{
+	struct wait wait = { 0 };
+
+	select_condition(what, &wait);
+	return await(ipc, group, &wait, default_ms ?: TIMEOUT_MS, status);
+}
+
+static int wait_run(const struct args *args)
+{
 	struct wait wait = { 0 };
 	struct ipc_status status;
-	struct verdict verdict;
 	struct ipc *ipc;
-	int error, code = args_words(args, 2, 3);
+	int code = args_words(args, 2, 3);
 
 	if (!code)
 		code = parse_condition(args, &wait);
@@ -268,29 +313,8 @@ static int wait_run(const struct args *args)
 		code = check_restart(ipc, args->word[0]);
 	if (!ipc || code)
 		return code;
-	wait.verdict = &verdict;
-	wait.start_us = now_us();
-	for (;;) {
-		wait.asked_us = now_us();
-		wait.last = wait.asked_us >= end_us;
-		error = ipc_status(ipc, args->word[0], &status);
-		if (error)
-			return ipc_fail(ipc, error);
-		health_watch(&watch, &status, wait.asked_us);
-		verdict_of(&status, &verdict);
-		if (wait.reached(&wait, &status))
-			return print_reached(&wait, &status);
-		if (wait.reached == is_leader_known && is_basic(&status))
-			return fail(EXIT_UNHEALTHY, "group %s is in basic mode, which has no leader",
-				    status.group);
-		if (wait.reached == is_safe_to_stop && status.voter &&
-		    (status.voters == 1 || status.voters == 2))
-			return fail(EXIT_UNHEALTHY, "group %s has %s, so stopping this node always breaks its quorum; tolerating a failure takes 3 voters",
-				    status.group, status.voters == 1 ? "1 voter" : "2 voters");
-		if (wait.last)
-			return timed_out(&wait, &status, timeout_ms);
-		nanosleep(&pause, NULL);
-	}
+	return await(ipc, args->word[0], &wait, TIMEOUT_MS, &status) ?:
+	       print_reached(&wait, &status);
 }
 
 COMMAND(wait, "wait", wait_run, CATEGORY_MONITOR,

@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* This host's file, disk and node, as create and join set them up. */
+#ifndef PAXOSCTL_HOST_H
+#define PAXOSCTL_HOST_H
+
+#include "../cli/args.h"
+#include "../group/conf.h"
+#include "../disk/layout.h"
+#include "roster.h"
+
+enum kind { KIND_UNSET, KIND_RAW, KIND_LIBPAXOS, KIND_REDIS, KIND_LOCKS, KIND_MACHINE };
+
+struct host {
+	/* The options. */
+	const char *device, *key_file, *gid, *address;
+	uint64_t size, retain;
+	uint8_t kind;			/* enum kind */
+	bool tie_breaker;
+	const char *tie_breaker_host;	/* create */
+	const char *replace;		/* join, as is the next */
+	bool learner;
+
+	struct ipc *ipc;
+	struct conf list;		/* its peers are the hosts on the command line */
+	struct conf conf;		/* the file with the options applied, or only those */
+	bool configured;		/* the file exists */
+	const char *differs;		/* a setting that an option changes; NULL: none */
+	struct conf_peer own;		/* this host's addresses, as far as they are known */
+	struct device_label disk;	/* no node: the device holds none */
+	bool erased;			/* by this command */
+	struct roster roster;
+};
+
+bool host_parse_kind(struct value *value);
+
+#define HOST_OPTIONS \
+	{ "for", "raw|libpaxos|redis|locks|machine", "the kind of application", \
+	  AS(host_parse_kind, kind) }, \
+	{ "gid", "GID", "the application's Unix group (default for Redis: redis)", AS_TEXT(gid) }, \
+	{ "device", "DEV", "the journal's device or file (default: a file in /var/lib/paxos)", \
+	  AS_TEXT(device) }, \
+	{ "size", "BYTES", "the size of a new journal", AS_SIZE(size, PAXOS_RING_MIN) }, \
+	{ "retain", "SLOTS", "keep this many slots of a raw log, and trim older ones", \
+	  AS_NUMBER(retain, 1, INT64_MAX) }, \
+	{ "key-file", "FILE", "the key (default /etc/paxos/GROUP.key)", AS_TEXT(key_file) }, \
+	{ "address", "ADDR[,ADDR]", "where the others reach this host, if it cannot tell", \
+	  AS_TEXT(address) }
+
+/* Runs a command whose arguments are a group and @least to @most hosts. */
+int host_run(const struct args *args, int least, int most, int (*run)(struct host *host));
+
+/* The rest return an exit status, unless they are predicates. */
+
+/* Parses FIRST[,SECOND] into @peer, without resolving a name. */
+int host_parse(const char *text, struct conf_peer *peer);
+/* Reads the file and the disk's label, and applies the options. */
+int host_open(struct host *host);
+/* Completes the addresses of this host from its routes to the members. */
+int host_find_addresses(struct host *host);
+
+/* Does the disk hold a node of @cluster?  The same for the file's cluster. */
+bool host_holds(const struct host *host, const uint8_t cluster[16]);
+bool host_owns_disk(const struct host *host);
+
+/* The steps.  Each does nothing if its result is already there, except host_configure(). */
+
+/* Fails unless the disk may be erased, or holds no node.  @why explains that it is of no use. */
+int host_check_erase(const struct host *host, const char *why);
+int host_stop(struct host *host);
+int host_erase(struct host *host, const char *why);
+/* Writes the file for @node of @cluster.  A peer at this host's address is left out. */
+int host_configure(struct host *host, const uint8_t cluster[16], uint16_t node,
+		   const struct conf_peer *peer, unsigned int peers);
+/* Fails if the options contradict the file, which is not going to be written. */
+int host_keep_file(const struct host *host);
+/* @size applies without --size; 0 selects a default. */
+int host_format(struct host *host, const struct layout *layout, uint64_t size);
+/* Returns when the node has replayed its journal, with its @status. */
+int host_start(struct host *host, struct ipc_status *status);
+/* Prints the result. */
+int host_finish(struct host *host);
+
+/* join.c: makes this host a member of the group that the roster or its own disk shows. */
+int host_join(struct host *host);
+
+#endif

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The steps that create and join take on this host.
+ *
+ * The order is: stop, erase, write the file, format, start.  An interruption therefore never leaves
+ * a node's disk with a file that describes another node.
+ */
+#include <inttypes.h>
+#include <libgen.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../cli/text.h"
+#include "../group/groups.h"
+#include "../group/marker.h"
+#include "../group/up.h"
+#include "../inspect/inspect.h"
+#include "../procedure/file.h"
+#include "../procedure/step.h"
+#include "../status/wait.h"
+#include "host.h"
+#include "unit.h"
+
+#define DEVICE_JOURNAL_BYTES (1ull << 30)	/* by default, on a block device */
+#define POLL_MS 50
+
+static int create_parent(const char *path, mode_t mode)
+{
+	char *copy = must(strdup(path));
+	int error = marker_create_directory(dirname(copy), mode);
+
+	free(copy);
+	return error ? fail(EXIT_REFUSED, "cannot create the directory of %s: %s", path,
+			    strerror(-error)) : EXIT_DONE;
+}
+
+int host_check_erase(const struct host *host, const char *why)
+{
+	const char *device = host->conf.add.device;
+	char cluster[UUID_TEXT_MAX];
+	struct ipc_status status;
+
+	if (!ipc_status(host->ipc, host->conf.group, &status) &&
+	    (!host_holds(host, status.cluster) || status.node != host->disk.node))
+		return fail(EXIT_REFUSED, "node %u of group %s runs on %s, but %s does not hold it: correct --device, or stop that node if its disk is lost",
+			    status.node, status.group, status.device, device);
+	if (!host->disk.node || settings.force)
+		return EXIT_DONE;
+	if (host_owns_disk(host) && inspect_is_unused(device))
+		return device_check_not_reused(device);
+	return fail(EXIT_REFUSED, "%s holds node %u of cluster %s, %s; erasing it loses its log, with any values that no other disk has: to accept that, add --force",
+		    device, host->disk.node, text_uuid(host->disk.cluster, cluster), why);
+}
+
+/* A unit that keeps trying to start the node would get in the way too. */
+int host_stop(struct host *host)
+{
+	const char *group = host->conf.group;
+	struct ipc_status status;
+	int code;
+
+	if (!ipc_status(host->ipc, group, &status))
+		step("stop", "stopping node %u", status.node);
+	code = unit_stop(&host->conf);
+	return code || ipc_status(host->ipc, group, &status) ? code : group_stop(host->ipc, group);
+}
+
+static int erase_device(const char *device)
+{
+	struct layout layout = { 0 };
+	struct stat status;
+	int error, fd, code = device_open(device, &fd, &layout.device_size);
+
+	if (code)
+		return code;
+	/* A new file gets its name only once it is formatted. */
+	if (!lstat(device, &status) && S_ISREG(status.st_mode)) {
+		code = file_remove(device);
+	} else {
+		error = super_wipe(fd, &layout);
+		if (error)
+			code = fail(EXIT_REFUSED, "cannot write %s: %s", device, strerror(-error));
+	}
+	close(fd);
+	return code;
+}
+
+int host_erase(struct host *host, const char *why)
+{
+	/* An unused disk may come into use until its node has stopped. */
+	int code = host_check_erase(host, why) ?: host_stop(host) ?: host_check_erase(host, why);
+
+	if (code || !host->disk.node)
+		return code;
+	step("erase", "%s holds node %u, %s", host->conf.add.device, host->disk.node, why);
+	if (inspect_is_unused(host->conf.add.device))
+		marker_clear_node(host->disk.cluster, host->disk.node);
+	code = erase_device(host->conf.add.device);
+	host->disk = (struct device_label) { 0 };
+	host->erased = true;
+	return code;
+}
+
+static void write_settings(FILE *file, const struct ipc_group_add *add)
+{
+	static const struct ipc_group_add none;
+	char text[4 * PATH_MAX], unset[16];
+
+	fputs("[group]\n", file);
+	for (int i = 0; setting_key(i); i++)
+		if (group_settings[i].format &&
+		    strcmp(setting_text(i, add, text, sizeof(text)),
+			   setting_text(i, &none, unset, sizeof(unset))))
+			conf_write_setting(file, setting_key(i), text);
+}
+
+/* The port is always written, because releases before this one require it. */
+static void write_peer(FILE *file, uint16_t node, const struct conf_peer *peer)
+{
+	char text[ADDRESS_TEXT_MAX];
+
+	fprintf(file, "\n[peer %u]\n", node);
+	if (peer->host[0])
+		fprintf(file, "address = %s:%u\n", peer->host, peer->port);
+	else
+		conf_write_setting(file, "address", address_print(&peer->address, text));
+	if (peer->second.family)
+		conf_write_setting(file, "second_address", address_print(&peer->second, text));
+}
+
+/* Behind NAT, or if its name is a loopback address here, the node listens on all addresses. */
+static union address listen_address(const struct conf_peer *own, sa_family_t family)
+{
+	union address any = { .v6 = { 0 } };
+
+	if (own->is_self || !address_is_local(&own->address)) {
+		any.family = own->address.family ?: family;
+		any.v4.sin_port = own->address.v4.sin_port ?: htons(own->port);
+	}
+	return any;
+}
+
+static char *conf_text(const struct host *host, const struct conf_peer *peer, unsigned int peers)
+{
+	struct ipc_group_add add = host->conf.add;
+	sa_family_t family = AF_INET;
+	char *text = NULL;
+	size_t size;
+	FILE *file = must(open_memstream(&text, &size));
+
+	for (unsigned int i = 0; i < peers; i++)
+		family = peer[i].address.family ?: family;
+	add.listen = listen_address(&host->own, family);
+	add.role = 0;
+	write_settings(file, &add);
+	write_peer(file, add.node, &host->own);
+	for (const struct conf_peer *at = peer; at < peer + peers; at++)
+		if (at->node != add.node && at->address.family &&
+		    !address_equal(&at->address, &host->own.address))
+			write_peer(file, at->node, at);
+	fclose(file);
+	return text;
+}
+
+int host_configure(struct host *host, const uint8_t cluster[16], uint16_t node,
+		   const struct conf_peer *peer, unsigned int peers)
+{
+	struct conf *conf = &host->conf, *parsed = must(malloc(sizeof(*parsed)));
+	char *text, *copy;
+	int code;
+
+	memcpy(conf->add.cluster, cluster, sizeof(conf->add.cluster));
+	conf->line[SETTING(cluster)] = 1;
+	conf->add.node = node;
+	text = conf_text(host, peer, peers);
+	copy = must(strdup(text));
+	code = conf_read_text("the new file", copy, parsed) ?: conf_place(parsed, node) ?:
+	       group_check_module(host->ipc, &parsed->add) ?: host_stop(host) ?:
+	       conf_check_listen(parsed);
+	if (!code) {
+		step("configure", "writing %s for node %u", conf->path, node);
+		code = create_parent(conf->path, 0755) ?:
+		       file_replace(conf->path, text, strlen(text));
+	}
+	host->configured = true;
+	host->differs = NULL;
+	free(parsed);
+	free(copy);
+	free(text);
+	return code;
+}
+
+int host_keep_file(const struct host *host)
+{
+	if (!host->differs)
+		return EXIT_DONE;
+	return conf_fail(&host->conf, EXIT_REFUSED, 0,
+			 "its setting %s differs from the options: omit them, or edit the file",
+			 host->differs);
+}
+
+/* Formatting writes the whole journal, so a large device is not used in full unless asked. */
+static int default_size(const char *device, uint64_t *size)
+{
+	uint64_t device_size;
+	struct stat status;
+	int fd, code;
+
+	if (stat(device, &status) || !S_ISBLK(status.st_mode))
+		return EXIT_DONE;
+	code = device_open(device, &fd, &device_size);
+	if (code)
+		return code;
+	close(fd);
+	*size = MIN(*size ?: DEVICE_JOURNAL_BYTES, layout_ring_size(device_size));
+	return EXIT_DONE;
+}
+
+int host_format(struct host *host, const struct layout *layout, uint64_t size)
+{
+	const char *device = host->conf.add.device;
+	bool force = settings.force;
+	int code = host->size ? EXIT_DONE : default_size(device, &size);
+
+	if (!code && !strncmp(device, marker_directory(), strlen(marker_directory())))
+		code = create_parent(device, 0755);
+	if (code)
+		return code;
+	step("format", "formatting %s for node %u", device, layout->node);
+	settings.force |= host->erased;
+	code = format_disk(device, layout, host->size ?: size);
+	settings.force = force;
+	if (!code && !device_label(device, &host->disk))
+		code = fail(EXIT_REFUSED, "cannot read %s back", device);
+	return code;
+}
+
+int host_start(struct host *host, struct ipc_status *status)
+{
+	struct up *up = must(malloc(sizeof(*up)));
+	int error, code = up_open(up, host->conf.path, false);
+
+	if (!code && (!up->running || up_is_incomplete(up))) {
+		step("start", "starting node %u", host->disk.node);
+		code = up_prepare(up) ?: up_start(up);
+	}
+	group_wipe_keys(&up->conf.add);
+	free(up);
+	for (; !code; usleep(POLL_MS * 1000)) {
+		error = ipc_status(host->ipc, host->conf.group, status);
+		if (error)
+			return ipc_fail(host->ipc, error);
+		if (!host_holds(host, status->cluster) || status->node != host->disk.node)
+			return host_check_erase(host, "");
+		if (status->state != PAXOS_STATE_STARTING)
+			break;
+	}
+	return code;
+}
+
+/* Without a quorum, the other hosts may be waiting for this command to end. */
+int host_finish(struct host *host)
+{
+	const struct conf *conf = &host->conf;
+	char cluster[UUID_TEXT_MAX];
+	struct ipc_status status;
+	int error = ipc_status(host->ipc, conf->group, &status), code = EXIT_DONE;
+
+	if (!error && status.state != PAXOS_STATE_UNCONFIRMED &&
+	    status.state != PAXOS_STATE_NO_QUORUM)
+		code = wait_for(host->ipc, conf->group, "ready", 0, &status);
+	if (error || code)
+		return code ?: ipc_fail(host->ipc, error);
+	return step_finish(json_pack("{s:s,s:i,s:s,s:b,s:s,s:o,s:o}", "group", conf->group,
+				     "node", status.node,
+				     "cluster", text_uuid(status.cluster, cluster),
+				     "voter", status.voter, "state", text_state(status.state),
+				     "file", json_text(conf->path),
+				     "key_file", json_text(conf->add.key_file)),
+			   "group %s: this host is node %u, a %s%s%s", conf->group, status.node,
+			   status.voter ? "voter" : "learner", status.reason[0] ? "; " : "",
+			   status.reason);
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOSCTL_WAIT_H
+#define PAXOSCTL_WAIT_H
+
+#include "../../lib/ipc.h"
+
+/*
+ * paxosctl wait GROUP @what, without its output.  @default_ms applies without --timeout; 0 selects
+ * the command's.  Returns an exit status, and the last @status.
+ */
+int wait_for(struct ipc *ipc, const char *group, const char *what, int default_ms,
+	     struct ipc_status *status);
+
+#endif
