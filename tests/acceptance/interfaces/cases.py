@@ -48,7 +48,9 @@ PEER = {"id": int, "address": (ADDRESS, None), "voter": bool, "health": re.compi
         "full": bool, "chosen": int, "member": bool,
         "disk": (UUID, None), "key": (KEY, None), "other_key": (KEY, None), "format": (2, None),
         "window": (int, None), "loss_ppm": (int, None), "retransmitted": (int, None),
-        "name?": str, "addresses?": [{"address": ADDRESS, "up": bool}]}
+        "addresses?": [{"address": ADDRESS, "up": bool}]}
+ENROLLED = {"group": "made", "node": int, "cluster": UUID, "voter": bool, "state": "ok", "file": str,
+            "key_file": str, "changed": bool, "steps": [str]}
 GROUP = {"group": "kv", "node": int, "cluster": CLUSTER, "device": str, "listen": ADDRESS}
 REPLAY = {"batches": int, "records": int, "slots": int, "bytes": int, "time_us": int,
           "torn": (int, None), "damaged": int, "first_damaged": (int, None),
@@ -629,6 +631,19 @@ STORY = [
 
     # For the administrator.
     (1, "genkey", 0, {"key": re.compile("[A-Za-z0-9+/]{43}=")}),
+    (1, "genkey /tmp/spare.key", 0, {"file": "/tmp/spare.key", "changed": True, "steps": ["key"]}),
+    (1, "config new /dev/vda 10.1.0.1 --key-file /tmp/spare.key --output /tmp/spare.conf", 0, Text("")),
+    (1, "config new /dev/vda 10.1.0.1 --output /tmp/spare.conf", 2, "exists"),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img --size 16M --for raw "
+        "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, ENROLLED),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --force", 0, {**ENROLLED, "changed": False}),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --tie-breaker 10.1.0.9", 1, "several listed hosts"),
+    (2, "join /tmp/two/made.conf 10.1.0.1:7470 --device /tmp/two.img --size 16M --for raw --gid 1234 "
+        "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, ENROLLED),
+    (3, "join /tmp/three/made.conf 10.1.0.1:7470", 5, "copy the group's key"),
+    (3, "join /tmp/three/made.conf 10.1.0.1:7470 --device /tmp/three.img --key-file /tmp/made.key "
+        "--replace 2 --tie-breaker --force", 0, ENROLLED),
+    "px 3 down made; px 2 down made; px 1 down made; rm /tmp/{one,two,three}.img",
     (1, "completion bash", 0, Text(r"(?s)declare -gA _paxosctl_table=.*")),
     (1, "completion zsh", 0, Text(r"(?s)#compdef paxosctl\n.*")),
     (1, "completion fish", 0, Text(r"(?s)function __paxosctl_table\n.*")),
@@ -664,7 +679,7 @@ OFFLINE = {"format", "inspect", "salvage", "config check", "config new", "genkey
 # These work without the module, but need root.
 CLEANUP = {"sandbox down"}
 # These take a group, but not one that has to be there.
-NEW_GROUP = {"group add", "up", "init"}
+NEW_GROUP = {"create", "join", "group add", "up", "init"}
 # These print for shells, files, or on a screen.
 NO_JSON = {"completion", "config new", "help", "top"}
 # These want a terminal, which nobody has here: what they do right is tested elsewhere.

@@ -163,14 +163,32 @@ static void take_own_section(struct host *host)
 		host->own.address = conf->add.listen;
 }
 
+/* Only an administrator may list the groups, so this fails before any file is written. */
+static int connect_as_admin(struct host *host)
+{
+	struct ipc_status *list;
+	unsigned int count;
+	int error, code;
+
+	host->ipc = ipc_get(&code);
+	if (!host->ipc)
+		return code;
+	error = ipc_status_list(host->ipc, &list, &count);
+	if (error)
+		return error == -EPERM ? fail(EXIT_REFUSED, "not permitted: run this as root") :
+					 ipc_fail(host->ipc, error);
+	free(list);
+	return EXIT_DONE;
+}
+
 int host_open(struct host *host)
 {
 	struct conf *conf = &host->conf;
 	char path[PATH_MAX];
-	int code = EXIT_DONE;
+	int code = connect_as_admin(host);
 
 	host->configured = !access(conf->path, F_OK);
-	if (host->configured)
+	if (!code && host->configured)
 		code = conf_read(strcpy(path, conf->path), conf);
 	code = code ?: apply_paths(host);
 	if (code)
@@ -180,10 +198,7 @@ int host_open(struct host *host)
 	take_own_section(host);
 	add_seeds(&host->roster, &host->list);
 	add_seeds(&host->roster, conf);
-	code = apply_kind(host);
-	if (!code)
-		host->ipc = ipc_get(&code);
-	return code;
+	return apply_kind(host);
 }
 
 bool host_holds(const struct host *host, const uint8_t cluster[16])
