@@ -85,6 +85,15 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 	return 0;
 }
 
+int ipc_peer_list(struct ipc *ipc, const char *group, struct ipc_peer **list, unsigned int *count)
+{
+	(void)ipc;
+	(void)group;
+	*list = NULL;
+	*count = 0;
+	return 0;
+}
+
 int ipc_barrier(struct ipc *ipc, const char *group, uint32_t timeout_ms)
 {
 	(void)ipc;

@@ -631,7 +631,7 @@ STORY = [
 
     # For the administrator.
     (1, "genkey", 0, {"key": re.compile("[A-Za-z0-9+/]{43}=")}),
-    (1, "genkey /tmp/spare.key", 0, {"file": "/tmp/spare.key", "changed": True, "steps": ["key"]}),
+    (1, "genkey --output /tmp/spare.key", 0, {"file": "/tmp/spare.key", "changed": True, "steps": ["key"]}),
     (1, "config new /dev/vda 10.1.0.1 --key-file /tmp/spare.key --output /tmp/spare.conf", 0, Text("")),
     (1, "config new /dev/vda 10.1.0.1 --output /tmp/spare.conf", 2, "exists"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img --size 16M --for raw "

@@ -12,7 +12,7 @@ as_host() {
 named_hosts() {
 	local i
 	founders=(host1 host2 host3)
-	paxosctl genkey /tmp/named.key && unchanged paxosctl genkey /tmp/named.key &&
+	paxosctl genkey --output /tmp/named.key && unchanged paxosctl genkey --output /tmp/named.key &&
 		cp -p /tmp/named.key /tmp/enroll.key || return
 	for i in 1 2 3; do
 		rebuild $i && as_host $i create $i --tie-breaker host3 --retain 10 || return

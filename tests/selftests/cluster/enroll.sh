@@ -48,7 +48,7 @@ lost_disk_only() {
 
 refusals() {
 	wipe 4 && refuses 5 "copy the group's key" join 4 10.1.0.1 &&
-		paxosctl genkey "$(key_of 4)" && refuses 4 "no member of group kv answers" join 4 10.1.0.1 &&
+		paxosctl genkey --output "$(key_of 4)" && refuses 4 "no member of group kv answers" join 4 10.1.0.1 &&
 		rebuild 4 && refuses 5 "is not a member" join 4 10.1.0.1 --replace 10.1.0.9 &&
 		refuses 2 "another kind" join 4 10.1.0.1 --for locks &&
 		founders=(10.1.0.1 10.1.0.4) && refuses 2 "run paxosctl join" create 4 &&

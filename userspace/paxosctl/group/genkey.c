@@ -77,13 +77,25 @@ static int ensure_key(const char *path)
 				   path);
 }
 
+struct request {
+	const char *output;
+};
+
+#define OPTIONS_OF struct request
+static const struct option_row genkey_options[] = {
+	{ "output", "FILE", "create this file instead of printing; keeps an existing key",
+	  AS_TEXT(output) },
+	{ 0 },
+};
+
 static int genkey_run(const struct args *args)
 {
 	char *text = NULL;
-	int code = args_words(args, 0, 1);
+	struct request request = { 0 };
+	int code = args_words(args, 0, 0) ?: args_store(args, &request);
 
-	if (!code && args->count)
-		return ensure_key(args->word[0]);
+	if (!code && request.output)
+		return ensure_key(request.output);
 	code = code ?: keyfile_generate(&text);
 	if (!text)
 		return code;
@@ -97,5 +109,5 @@ static int genkey_run(const struct args *args)
 	return EXIT_DONE;
 }
 
-COMMAND(genkey, "genkey", genkey_run, CATEGORY_KEYS, "[FILE]",
-	"create a key file unless it exists, or print a new key", .example = "/etc/paxos/kv.key");
+COMMAND(genkey, "genkey", genkey_run, CATEGORY_KEYS, "", "print a new random key",
+	.example = "--output /etc/paxos/kv.key", .options = genkey_options);
