@@ -9,7 +9,8 @@ kind=(--for libpaxos --gid "$users")
 
 two_servers() {
 	new_group "${kind[@]}" --tie-breaker 10.1.0.3 && serve 1 2 && is OK ask 1 SET precious 42 &&
-		soon is 42 ask 2 GET precious && save_and_trim 1 2 && is null field 3 gid
+		soon is 42 ask 2 GET precious && save_and_trim 1 2 && trim 3 2 &&
+		is null field 3 gid
 }
 
 # The new host needs a snapshot, which only its program can fetch.
