@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Stops and starts a node within a procedure, through its systemd unit if it has one. */
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <spawn.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../cli/output.h"
+#include "../commands.h"
+#include "../group/groups.h"
+#include "node.h"
+#include "step.h"
+
+#define START_MS 30000		/* for the unit to create the group */
+#define POLL_MS 50
+
+/* The procedure prints one result of its own.  Errors and warnings still appear. */
+static int run_quietly(const struct command *command, const char *first, const char *second)
+{
+	char *word[] = { (char *)first, (char *)second, NULL };
+	const struct args args = { .command = command, .count = second ? 2 : 1, .word = word };
+	int saved = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
+	int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+	bool force = settings.force;
+	int code;
+
+	fflush(stdout);
+	if (saved >= 0)
+		dup2(null, STDOUT_FILENO);
+	settings.force = false;
+	code = command->run(&args);
+	settings.force = force;
+	fflush(stdout);
+	dup2(saved, STDOUT_FILENO);
+	close(saved);
+	close(null);
+	return code;
+}
+
+static bool systemctl(const char *verb, const char *option, const struct conf *conf)
+{
+	char unit[sizeof("paxos@.service") + PAXOS_NAME_MAX];
+	const char *argv[] = { "systemctl", verb, option, unit, NULL };
+	posix_spawn_file_actions_t actions;
+	int status = 1;
+	pid_t child;
+
+	sprintf(unit, "paxos@%s.service", conf->group);
+	signal(SIGCHLD, SIG_DFL);
+	posix_spawn_file_actions_init(&actions);
+	posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+	posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
+	if (!posix_spawnp(&child, *argv, &actions, NULL, (char **)argv, environ))
+		waitpid(child, &status, 0);
+	posix_spawn_file_actions_destroy(&actions);
+	return !status;
+}
+
+/* The unit reads the standard file, and runs in the first network namespace. */
+static bool has_unit(const struct conf *conf)
+{
+	char standard[sizeof(CONF_FOLDER "/.conf") + PAXOS_NAME_MAX];
+
+	sprintf(standard, CONF_FOLDER "/%s.conf", conf->group);
+	return !access("/run/systemd/system", F_OK) && device_same(standard, conf->path) &&
+	       device_same("/proc/self/ns/net", "/proc/1/ns/net") &&
+	       systemctl("cat", "--quiet", conf);
+}
+
+int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
+{
+	int error, code;
+	struct ipc *ipc = ipc_get(&code);
+
+	*running = false;
+	if (!ipc)
+		return code;
+	error = ipc_status(ipc, conf->group, status);
+	*running = !error;
+	if (error)
+		return error == -ENOENT ? EXIT_DONE : ipc_fail(ipc, error);
+	if (device_is_running(conf->device, status->device))
+		return EXIT_DONE;
+	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(device)],
+			 "the running node has another device: see paxosctl config diff");
+}
+
+int node_wait(const struct conf *conf, const char *condition)
+{
+	return run_quietly(&wait_command, conf->group, condition);
+}
+
+/* "systemctl stop" would also stop the services that require the unit, and nothing starts those. */
+int node_stop(const struct conf *conf)
+{
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	if (!ipc)
+		return code;
+	step("stop", "stopping the node");
+	return group_stop(ipc, conf->group);
+}
+
+static int launch(const struct conf *conf)
+{
+	step("start", "starting the node");
+	if (!has_unit(conf))
+		return run_quietly(&up_command, conf->path, NULL);
+	/* The unit may not have noticed the stop yet, and "start" would then do nothing. */
+	if (systemctl("restart", "--no-block", conf))
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "cannot start the node: run systemctl restart paxos@%s",
+		    conf->group);
+}
+
+int node_start(const struct conf *conf, struct ipc_status *status)
+{
+	bool running;
+	int code = node_look(conf, status, &running);
+	uint64_t end_us;
+
+	if (!code && !running)
+		code = launch(conf);
+	end_us = now_us() + (settings.timeout_ms ?: START_MS) * 1000ull;
+	/* A replay takes as long as the journal requires. */
+	while (!code && (!running || status->state == PAXOS_STATE_STARTING)) {
+		if (!running && now_us() >= end_us)
+			return fail(EXIT_UNKNOWN, "the node has not started: see journalctl -u paxos@%s",
+				    conf->group);
+		usleep(POLL_MS * 1000);
+		code = node_look(conf, status, &running);
+	}
+	return code;
+}

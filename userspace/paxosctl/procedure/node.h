@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The steps that stop and start a configured node.  These return an exit status. */
+#ifndef PAXOSCTL_PROCEDURE_NODE_H
+#define PAXOSCTL_PROCEDURE_NODE_H
+
+#include "../group/conf.h"
+
+/* Sets *@running, and @status if the node runs.  Fails if it runs on another device. */
+int node_look(const struct conf *conf, struct ipc_status *status, bool *running);
+/* As paxosctl wait, without its output. */
+int node_wait(const struct conf *conf, const char *condition);
+int node_stop(const struct conf *conf);
+/* Starts the node from its file unless it runs, and waits until it has replayed its journal. */
+int node_start(const struct conf *conf, struct ipc_status *status);
+
+#endif
