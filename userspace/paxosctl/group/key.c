@@ -169,7 +169,8 @@ static int key_drop_run(const struct args *args)
 }
 
 #define KEY_NOTES \
-	"A restart or reload applies the configuration file, so edit that too. " \
+	"A restart or reload applies the configuration file, so edit that too, " \
+	"or use key rotate instead. " \
 	"The key none means no encryption."
 
 COMMAND(key_add, "key add", key_add_run, CATEGORY_KEYS, "GROUP FILE|none",

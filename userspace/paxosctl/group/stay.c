@@ -5,9 +5,10 @@
  * The unit is activating while the start is retried, because a unit that fails cancels the start of
  * its dependents.  It is then active until the group stops, whoever stops it.
  *
- * The group needs no process.  This one only resolves host names again (refresh.c) and waits for
- * the group's end, so it ignores the signals that are meant for other paxosctl commands.  If it is
- * killed, a standby process replaces it: a restart by systemd would also restart the dependents.
+ * The group needs no process.  This one only resolves host names again (refresh.c), resumes a key
+ * rotation (keyrotate.c) and waits for the group's end, so it ignores the signals that are meant
+ * for other paxosctl commands.  If it is killed, a standby process replaces it: a restart by
+ * systemd would also restart the dependents.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -21,6 +22,7 @@
 #include "../../lib/ipc.h"
 #include "../cli/output.h"
 #include "../cli/systemd.h"
+#include "keyrotate.h"
 #include "refresh.h"
 #include "stay.h"
 
@@ -137,6 +139,7 @@ int stay(struct ipc *ipc, struct conf *conf)
 		error = ipc_status(ipc, conf->group, &status);
 		if (!error && now_us() - refreshed_us >= LOOK_MS * 1000ull) {
 			refresh_names(&refresh, ipc, &status);
+			rotation_resume(conf);
 			refreshed_us = now_us();
 		}
 		if (!error)
