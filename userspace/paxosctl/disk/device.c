@@ -18,6 +18,7 @@
 #include "../core.h"
 #include "backing.h"
 #include "device.h"
+#include "dormant.h"
 #include "durability.h"
 #include "holder.h"
 #include "layout.h"
@@ -154,7 +155,7 @@ int device_open_block(const char *path, int *fd, int *file)
 
 	if (code)
 		return code;
-	code = check_foreign(path, opened, REUSED_REMEDY);
+	code = check_foreign(path, opened, REUSED_REMEDY) ?: dormant_settle(path, opened, size);
 	if (!code && (fstat(opened, &status) || !S_ISREG(status.st_mode))) {
 		loop_warn_direct(path, status.st_rdev);
 		*fd = opened;
@@ -213,20 +214,13 @@ bool device_label(const char *path, struct device_label *label)
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	off_t size = fd < 0 ? -1 : lseek(fd, 0, SEEK_END);
 	struct paxos_super super;
-	uint64_t newest = 0;
+	bool found = size > 0 && super_read(fd, size, &super);
 
-	for (unsigned int copy = 0; size >= PAXOS_DEVICE_MIN && copy < PAXOS_SUPER_COPIES; copy++) {
-		uint64_t offset = paxos_super_offset(copy, size);
-
-		if (pread(fd, &super, sizeof(super), offset) != sizeof(super) ||
-		    !paxos_super_valid(&super, offset) || le64toh(super.sequence) <= newest)
-			continue;
-		newest = le64toh(super.sequence);
+	if (found)
 		read_label(&super, label);
-	}
 	if (fd >= 0)
 		close(fd);
-	return newest;
+	return found;
 }
 
 bool device_is_overwritten(const char *path, const uint8_t cluster[16], uint16_t node,

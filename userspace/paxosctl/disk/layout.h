@@ -15,6 +15,7 @@
 struct layout {
 	uint64_t device_size;	/* bytes */
 	uint64_t ring_size;	/* bytes, a multiple of PAXOS_BLOCK_SIZE */
+	uint64_t stamped;	/* bytes at the start of the ring that stamp_ring() leaves alone */
 	uint8_t cluster[16];
 	uint8_t disk[16];
 	uint16_t node;
@@ -50,6 +51,14 @@ int super_write(int fd, const struct layout *layout);
  */
 int super_replace(int fd, const struct paxos_super *now, unsigned int stale,
 		  const struct paxos_super *next, uint64_t size);
+/* Like super_replace(), but finds the stale copies, and gives @next the next sequence number. */
+int super_advance(int fd, const struct paxos_super *now, struct paxos_super *next);
+/* Moves the last two copies to the end of a device that has grown to @size. */
+int super_extend(int fd, const struct paxos_super *now, uint64_t size);
+/* Completes a super_extend() that was cut off at the one point where the module refuses it. */
+int super_finish_extension(int fd, uint64_t size);
+/* Reads the newest valid copy on a device of @size bytes; false if there is none. */
+bool super_read(int fd, uint64_t size, struct paxos_super *super);
 int stamp_ring(int fd, const struct layout *layout, struct progress *progress);
 
 /* The whole of it, in the order that leaves no mixture behind if it is cut off. */

@@ -174,7 +174,8 @@ static int write_file(struct writer *writer)
 	if (code)
 		return code;
 	for (unsigned int i = 0; i < merge->disks; i++)
-		ring_size = port_max(ring_size, merge->disk[i].seen->ring.size);
+		ring_size = port_max(ring_size, port_max(merge->disk[i].seen->ring.size,
+							 merge->disk[i].seen->backup_of));
 	writer->fd = file.fd;
 	if (file.size)
 		code = fail(EXIT_REFUSED, "%s already exists: give the name of a new file",

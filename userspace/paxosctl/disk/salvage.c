@@ -24,14 +24,8 @@
 #include "layout.h"
 #include "holder.h"
 #include "rebuild.h"
+#include "salvage.h"
 #include "../cli/text.h"
-
-struct request {
-	const char *source[1 + ARGS_OPTIONS_MAX];	/* DEVICE, then each --from */
-	unsigned int sources;
-	const char *target;				/* NULL: salvage in place */
-	bool latest, skip_missing;
-};
 
 /* What of the log is on the disk, be it chosen or not. */
 static uint64_t last_slot(const struct inspection *seen)
@@ -255,12 +249,26 @@ static int salvage(struct inspection *seen)
 	return read_back(seen);
 }
 
-static int salvage_in_place(struct inspection *seen, const char *path)
+static void report(const struct inspection *seen, const struct merge *merge,
+		   const struct salvage_request *request)
 {
+	if (!request->result) {
+		print(seen, merge);
+		return;
+	}
+	if (merge)
+		missing_json(request->result, merge);
+	if (merge && !settings.json)
+		missing_print(merge);
+}
+
+static int salvage_in_place(struct inspection *seen, const struct salvage_request *request)
+{
+	const char *path = request->source[0];
 	int code = image_open(path, &seen->image);
 
 	if (!code) {
-		code = seen->image.in_use ?
+		code = seen->image.in_use && !request->preview ?
 			holder_fail(path, ": stop its group first") :
 			inspect_replay(seen, NULL);
 		image_close(&seen->image);
@@ -268,9 +276,9 @@ static int salvage_in_place(struct inspection *seen, const char *path)
 	if (!code)
 		code = check(seen);
 	if (!code && !is_sole_voter(seen))
-		code = settings.force ? salvage(seen) : warn(seen);
+		code = !settings.force ? warn(seen) : request->preview ? EXIT_DONE : salvage(seen);
 	if (!code)
-		print(seen, NULL);
+		report(seen, NULL, request);
 	return code;
 }
 
@@ -292,7 +300,7 @@ static void print_plan(const struct merge *merge)
 }
 
 /* Refuses, after showing what the merge would produce, unless the options accept all of that. */
-static int check_plan(const struct merge *merge, const struct request *request)
+static int check_plan(const struct merge *merge, const struct salvage_request *request)
 {
 	bool incomplete = merge->ranges || merge->end_missing || merge->table_missing;
 
@@ -312,7 +320,22 @@ static int check_plan(const struct merge *merge, const struct request *request)
 		    request->target);
 }
 
-static int salvage_to_target(struct inspection *seen, const struct request *request)
+static int write_target(struct inspection *seen, struct merge *merge,
+			const struct salvage_request *request)
+{
+	int code;
+
+	seen->image.path = request->target;
+	code = rebuild_disk(merge, request->target) ?: read_back(seen);
+	if (!code && (seen->outcome != OUTCOME_OK || seen->delivered != merge->last))
+		code = fail(EXIT_UNHEALTHY, "%s does not hold the log that was written: do not use it",
+			    request->target);
+	if (!code)
+		report(seen, merge, request);
+	return code;
+}
+
+static int salvage_to_target(struct inspection *seen, const struct salvage_request *request)
 {
 	struct merge merge = {
 		.disk = must(calloc(request->sources, sizeof(*merge.disk))),
@@ -321,18 +344,15 @@ static int salvage_to_target(struct inspection *seen, const struct request *requ
 	int code = EXIT_DONE;
 
 	while (!code && merge.disks < request->sources) {
-		code = survey_open(&merge.disk[merge.disks], request->source[merge.disks]);
-		merge.disks++;
+		struct survey *disk = &merge.disk[merge.disks];
+		const char *path = request->source[merge.disks++];
+
+		code = request->preview ? survey_peek(disk, path) : survey_open(disk, path);
 	}
-	seen->image.path = request->target;
 	code = code ?: merge_check_disks(&merge) ?: merge_run(&merge, NULL) ?:
-	       check_plan(&merge, request) ?: rebuild_disk(&merge, request->target) ?:
-	       read_back(seen);
-	if (!code && (seen->outcome != OUTCOME_OK || seen->delivered != merge.last))
-		code = fail(EXIT_UNHEALTHY, "%s does not hold the log that was written: do not use it",
-			    request->target);
-	if (!code)
-		print(seen, &merge);
+	       check_plan(&merge, request);
+	if (!code && !request->preview)
+		code = write_target(seen, &merge, request);
 	while (merge.disks)
 		survey_close(&merge.disk[--merge.disks]);
 	free(merge.missing);
@@ -342,14 +362,14 @@ static int salvage_to_target(struct inspection *seen, const struct request *requ
 
 static bool add_source(struct value *value)
 {
-	struct request *request = value->base;
+	struct salvage_request *request = value->base;
 
 	request->source[request->sources++] = value->text;
 	return true;
 }
 
-#define OPTIONS_OF struct request
-static const struct option_row salvage_options[] = {
+#define OPTIONS_OF struct salvage_request
+const struct option_row salvage_options[] = {
 	{ "to", "BLANK", "write the result to a blank device or a new file", AS_TEXT(target) },
 	{ "from", "DISK", "also read this member's disk; may be repeated", .parse = add_source },
 	{ "latest", NULL, "state that no disk is a backup or an older image", AS_FLAG(latest) },
@@ -357,11 +377,8 @@ static const struct option_row salvage_options[] = {
 	{ 0 },
 };
 
-static int parse_request(const struct args *args, struct request *request)
+static int check_request(const struct args *args, const struct salvage_request *request)
 {
-	request->source[request->sources++] = args->word[0];
-	if (args_store(args, request))
-		return EXIT_USAGE;
 	if (!request->target && args->options)
 		return args_fail(args, "--from, --latest and --skip-missing require --to");
 	if (!request->target)
@@ -377,23 +394,31 @@ static int parse_request(const struct args *args, struct request *request)
 	return EXIT_DONE;
 }
 
-static int salvage_run(const struct args *args)
+int salvage_disks(const struct args *args, const struct salvage_request *request)
 {
-	struct request request = { 0 };
 	struct inspection *seen;
-	int code = args_words(args, 1, 1) ?: parse_request(args, &request);
+	int code = check_request(args, request);
 
 	if (code)
 		return code;
 	seen = must(calloc(1, sizeof(*seen)));
-	code = request.target ? salvage_to_target(seen, &request) :
-				salvage_in_place(seen, args->word[0]);
+	code = request->target ? salvage_to_target(seen, request) : salvage_in_place(seen, request);
 	free(seen->live);
 	free(seen);
 	return code;
 }
 
-COMMAND(salvage, "salvage", salvage_run, CATEGORY_RECOVERY, "DEVICE",
+static int salvage_run(const struct args *args)
+{
+	struct salvage_request request = { .source[0] = args->count ? args->word[0] : NULL,
+					   .sources = 1 };
+	char device[PAXOS_DEVICE_PATH_MAX + 1];
+
+	return args_words(args, 1, 1) ?: args_store(args, &request) ?:
+	       inspect_find_device(&request.source[0], device) ?: salvage_disks(args, &request);
+}
+
+COMMAND(salvage, "salvage", salvage_run, CATEGORY_RECOVERY, "DEVICE|GROUP",
 	"start a new cluster from a disk after a majority is lost",
 	.example = "/dev/vdb --from node2.img --to /dev/vdc", .options = salvage_options,
 	.changes = true,

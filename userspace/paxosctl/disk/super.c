@@ -133,6 +133,73 @@ int super_replace(int fd, const struct paxos_super *now, unsigned int stale,
 	return error ? error : write_each(fd, next, ~0u, size);
 }
 
+static bool read_copy(int fd, unsigned int copy, uint64_t size, struct paxos_super *super)
+{
+	_Alignas(PAXOS_BLOCK_SIZE) struct paxos_super block;
+	uint64_t offset = paxos_super_offset(copy, size);
+	bool valid = pread(fd, &block, sizeof(block), offset) == sizeof(block) &&
+		     paxos_super_valid(&block, offset);
+
+	*super = valid ? block : (struct paxos_super) { 0 };
+	return valid;
+}
+
+bool super_read(int fd, uint64_t size, struct paxos_super *super)
+{
+	struct paxos_super copy[PAXOS_SUPER_COPIES];
+
+	*super = (struct paxos_super) { 0 };
+	for (unsigned int i = 0; size >= PAXOS_DEVICE_MIN && i < PAXOS_SUPER_COPIES; i++) {
+		if (i == 2)
+			size = paxos_super_size(copy, size);
+		if (read_copy(fd, i, size, &copy[i]) &&
+		    le64toh(copy[i].sequence) > le64toh(super->sequence))
+			*super = copy[i];
+	}
+	return super->sequence;
+}
+
+static unsigned int stale_copies(int fd, const struct paxos_super *now)
+{
+	struct paxos_super copy;
+	unsigned int mask = 0;
+
+	for (unsigned int i = 0; i < PAXOS_SUPER_COPIES; i++)
+		if (!read_copy(fd, i, le64toh(now->device_size), &copy) ||
+		    copy.sequence != now->sequence)
+			mask |= 1u << i;
+	return mask;
+}
+
+int super_advance(int fd, const struct paxos_super *now, struct paxos_super *next)
+{
+	next->sequence = htole64(le64toh(now->sequence) + 1);
+	return super_replace(fd, now, stale_copies(fd, now), next, le64toh(now->device_size));
+}
+
+/* The first two copies say where the others are, so they are written last. */
+int super_extend(int fd, const struct paxos_super *now, uint64_t size)
+{
+	struct paxos_super next = *now;
+
+	next.sequence = htole64(le64toh(now->sequence) + 1);
+	next.device_size = htole64(size);
+	return write_each(fd, now, stale_copies(fd, now), le64toh(now->device_size)) ?:
+	       write_each(fd, &next, 0xc, size) ?: write_each(fd, &next, 0x3, size);
+}
+
+int super_finish_extension(int fd, uint64_t size)
+{
+	struct paxos_super first, second;
+
+	if (!read_copy(fd, 0, size, &first) || !read_copy(fd, 1, size, &second) ||
+	    memcmp(first.disk, second.disk, sizeof(first.disk)) ||
+	    le64toh(first.sequence) != le64toh(second.sequence) + 1 ||
+	    le64toh(first.device_size) <= le64toh(second.device_size))
+		return 0;
+	return write_each(fd, &first, 0x3, le64toh(first.device_size));
+}
+
 int layout_write(int fd, const struct layout *layout, struct progress *progress)
 {
 	int error = super_wipe(fd, layout);
@@ -190,7 +257,7 @@ static int stamp_all(int fd, const struct layout *layout, struct paxos_sector *s
 	struct pace pace = { .began_us = now_us(), .next_line_s = ESTIMATE_AFTER_S };
 	struct paxos_super super;
 	struct paxos_ring ring;
-	uint64_t done = 0;
+	uint64_t done = layout->stamped;
 
 	super_build(&super, layout, 0);
 	paxos_super_ring(&super, &ring);

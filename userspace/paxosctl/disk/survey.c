@@ -366,7 +366,7 @@ static int scan(struct survey *disk)
 	return EXIT_DONE;
 }
 
-int survey_open(struct survey *disk, const char *path)
+static int survey(struct survey *disk, const char *path, bool may_be_in_use)
 {
 	struct inspection *seen = must(calloc(1, sizeof(*seen)));
 	const struct paxos_super *super;
@@ -374,7 +374,7 @@ int survey_open(struct survey *disk, const char *path)
 
 	*disk = (struct survey) { .seen = seen, .reader = must(calloc(1, sizeof(*disk->reader))) };
 	code = image_open(path, &seen->image);
-	if (!code && seen->image.in_use)
+	if (!code && seen->image.in_use && !may_be_in_use)
 		code = holder_fail(path, ": stop its group first");
 	code = code ?: inspect_super(seen);
 	if (code)
@@ -397,6 +397,16 @@ int survey_open(struct survey *disk, const char *path)
 	code = scan(disk);
 	note_member(disk, disk->node, super->disk);
 	return code;
+}
+
+int survey_open(struct survey *disk, const char *path)
+{
+	return survey(disk, path, false);
+}
+
+int survey_peek(struct survey *disk, const char *path)
+{
+	return survey(disk, path, true);
 }
 
 void survey_close(struct survey *disk)

@@ -74,6 +74,8 @@ struct survey {
 
 /* Reads the journal on @path.  Returns an exit status; survey_close() must follow in any case. */
 int survey_open(struct survey *disk, const char *path);
+/* The same, but the disk may be in use, so the result is only a preview. */
+int survey_peek(struct survey *disk, const char *path);
 void survey_close(struct survey *disk);
 
 /* NULL if the disk has no readable entry for @slot. */

@@ -11,10 +11,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../commands.h"
 #include "../disk/signature.h"
 #include "../disk/udev.h"
+#include "../group/conf.h"
 #include "inspect.h"
 
 /* A device in use may change under our eyes: damage must be seen so often. */
@@ -109,6 +111,25 @@ bool inspect_is_unused(const char *path)
 	return unused;
 }
 
+int inspect_find_device(const char **word, char device[PAXOS_DEVICE_PATH_MAX + 1])
+{
+	const char *suffix = strrchr(*word, '.');
+	struct device_label label;
+	char standard[PATH_MAX];
+	struct conf conf;
+	bool is_group;
+	int code;
+
+	snprintf(standard, sizeof(standard), CONF_FOLDER "/%s.conf", *word);
+	is_group = !strchr(*word, '/') && !access(standard, F_OK);
+	if ((!is_group && (!suffix || strcmp(suffix, ".conf"))) || device_label(*word, &label))
+		return EXIT_DONE;
+	code = conf_read(*word, &conf);
+	if (!code)
+		*word = strcpy(device, conf.device);
+	return code;
+}
+
 static int inspect(struct inspection *seen, bool records)
 {
 	inspect_record_fn *show = settings.json ? record_json : record_print;
@@ -136,18 +157,20 @@ static const struct option_row inspect_options[] = {
 
 static int inspect_run(const struct args *args)
 {
+	char device[PAXOS_DEVICE_PATH_MAX + 1];
+	const char *path = args->count ? args->word[0] : NULL;
 	struct inspection *seen;
-	int code = args_words(args, 1, 1);
+	int code = args_words(args, 1, 1) ?: inspect_find_device(&path, device);
 
 	if (code)
 		return code;
 	if (args_has(args, "udev")) {
 		if (args->options > 1 || settings.json)
 			return args_fail(args, "--udev cannot be combined with --records or --json");
-		return udev_identify(args->word[0]);
+		return udev_identify(path);
 	}
 	seen = must(calloc(1, sizeof(*seen)));
-	code = image_open(args->word[0], &seen->image);
+	code = image_open(path, &seen->image);
 	if (!code) {
 		code = inspect(seen, args_has(args, "records"));
 		image_close(&seen->image);
@@ -157,6 +180,6 @@ static int inspect_run(const struct args *args)
 	return code;
 }
 
-COMMAND(inspect, "inspect", inspect_run, CATEGORY_RECOVERY, "DEVICE|IMAGE",
+COMMAND(inspect, "inspect", inspect_run, CATEGORY_RECOVERY, "DEVICE|IMAGE|GROUP",
 	"check a disk without modifying it; exit 4 if it is corrupt", .example = "/dev/vdb",
 	.options = inspect_options);

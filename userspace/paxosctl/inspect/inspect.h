@@ -61,6 +61,7 @@ struct inspection {
 	bool readable;			/* it locates the journal, but may be out of date */
 	struct paxos_super now;		/* with what the journal says of disks: as a start has it */
 	struct paxos_ring ring;
+	uint64_t backup_of;		/* a backup of a ring of this size; 0: not a backup */
 
 	unsigned int voters;		/* of the newest configuration in the journal */
 	bool is_voter;			/* there: this node */
@@ -105,6 +106,12 @@ void inspect_outcome(struct inspection *seen, enum outcome outcome, const char *
 typedef void inspect_record_fn(const struct paxos_batch_view *view,
 			       const struct paxos_record *record);
 int inspect_replay(struct inspection *seen, inspect_record_fn *show);
+
+/*
+ * Replaces *@word by the device of a group, if it names a configuration file or a configured group
+ * and no disk.  Returns an exit status.
+ */
+int inspect_find_device(const char **word, char device[PAXOS_DEVICE_PATH_MAX + 1]);
 
 /* Is it certain that the node on @path has never voted and holds no part of a log? */
 bool inspect_is_unused(const char *path);

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../disk/dormant.h"
 #include "inspect.h"
 
 #define COPY_BYTES PAXOS_BLOCK_SIZE
@@ -32,6 +33,21 @@ static void read_copies(struct inspection *seen)
 			memcpy(&seen->copy[i], block, sizeof(seen->copy[i]));
 	}
 	free(block);
+}
+
+/* A backup is examined like the disk that it was taken from. */
+static void unwrap_backup(struct inspection *seen)
+{
+	for (unsigned int i = 0; i < PAXOS_SUPER_COPIES; i++) {
+		struct paxos_super *copy = &seen->copy[i];
+
+		if (!paxos_super_valid(copy, paxos_super_offset(i, seen->image.size)) ||
+		    dormant_kind(copy) != DORMANT_BACKUP)
+			continue;
+		seen->backup_of = le64toh(dormant_note(copy).ring_size);
+		dormant_set(copy, DORMANT_NOT, NULL);
+		paxos_super_seal(copy, i, seen->image.size);
+	}
 }
 
 /* Do two copies say the same?  Each has its own address and checksum. */
@@ -138,6 +154,8 @@ static int judge(struct inspection *seen, enum paxos_super_result result, uint32
 			    "no paxos superblock on %s: it was never formatted, or has been overwritten; check the device name",
 			    seen->image.path);
 	case PAXOS_SUPER_VERSION:
+		if (dormant_kind(seen->super))
+			return dormant_refuse(seen->image.path, seen->super);
 		return fail(EXIT_REFUSED,
 			    "%s has format version %u, but this paxosctl supports up to %u: upgrade paxosctl",
 			    seen->image.path, le32toh(seen->super->version), PAXOS_LOG_FORMAT);
@@ -172,6 +190,7 @@ int inspect_super(struct inspection *seen)
 			    "no paxos superblock on %s: it is %" PRIu64 " bytes, which is too small",
 			    seen->image.path, seen->image.size);
 	read_copies(seen);
+	unwrap_backup(seen);
 	result = paxos_super_choose(seen->copy, seen->image.size, &good, &invalid);
 	seen->super = result == PAXOS_SUPER_GOOD ? &seen->copy[good] : newest(seen);
 	if (seen->super)

@@ -29,6 +29,10 @@ static void print_colored(enum color color, const char *text)
 static void print_members(const struct paxos_super *super)
 {
 	key("members");
+	if (super->alone) {
+		printf("%u  as salvaged; later changes are in the log\n", le16_to_cpu(super->node));
+		return;
+	}
 	for (unsigned int i = 0; i < super->members && i < PAXOS_DISK_MEMBERS_MAX; i++)
 		printf("%s%u%s", i ? ", " : "", le16_to_cpu(super->member[i].node),
 		       super->member[i].voter ? "" : " (formatted with --join)");
@@ -43,6 +47,10 @@ static void print_super(const struct inspection *seen)
 
 	key("node");
 	printf("%u of cluster %s\n", le16_to_cpu(super->node), text_uuid(super->cluster, text));
+	if (seen->backup_of) {
+		key("backup");
+		puts("no node starts from it; restore it with paxosctl recover");
+	}
 	key("disk");
 	printf("%s\n", text_uuid(super->disk, text));
 	key("state");

@@ -21,6 +21,7 @@
 #include "../../lib/snapshot/store.h"
 #include "../cli/output.h"
 #include "../commands.h"
+#include "../disk/procedures.h"
 #include "../procedure/file.h"
 #include "request.h"
 
@@ -493,7 +494,7 @@ static const struct option_row backup_options[] = {
 	{ 0 },
 };
 
-static int backup_run(const struct args *args)
+static int backup_program(const struct args *args)
 {
 	bool offline = args_has(args, "offline");
 	struct request request = { 0 };
@@ -521,8 +522,16 @@ static int backup_run(const struct args *args)
 	return code;
 }
 
-COMMAND(backup, "backup", backup_run, CATEGORY_RECOVERY, "GROUP|--offline DIRECTORY FILE",
-	"write the state of a libpaxos program to a new file",
+static int backup_run(const struct args *args)
+{
+	if (args->count == 2 && !args->options)
+		return backup_journal(args->word[0], args->word[1]);
+	return backup_program(args);
+}
+
+COMMAND(backup, "backup", backup_run, CATEGORY_RECOVERY, "GROUP|--offline [DIRECTORY] FILE",
+	"save a raw log or a libpaxos program's state in a file",
 	.example = "kv /var/lib/kv kv.backup", .options = backup_options, .changes = true,
-	.notes = "DIRECTORY is the program's directory on this host, or an earlier backup.",
+	.notes = "DIRECTORY is the program's directory on this host, or an earlier backup. "
+		 "Without it, the log itself is copied, and recover restores it.",
 	.force = "write a backup that may lack the newest values");

@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl recover: after a lost majority, salvages the log, rewrites the configuration file for
+ * the new cluster, and starts its only member.
+ *
+ * The salvage is the one step that loses data, and it is atomic.  A repetition recognizes its
+ * result on the disk, and takes only the remaining steps.  The old members drop the datagrams of
+ * the new cluster, because its UUID is random.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../cli/node.h"
+#include "../cli/text.h"
+#include "../inspect/inspect.h"
+#include "../procedure/edit.h"
+#include "../procedure/node.h"
+#include "../procedure/step.h"
+#include "layout.h"
+#include "procedures.h"
+#include "salvage.h"
+
+#define LISTEN_ELECTIONS 3	/* election timeouts, for peers to appear or to time out */
+
+struct recovery {
+	const struct args *args;
+	struct conf conf;
+	struct salvage_request request;
+	const char *path;		/* of the recovered journal */
+	bool has_own;			/* the file's device is a source */
+	struct inspection seen;		/* of @path */
+	struct ipc_status status;
+	bool running;
+};
+
+static bool is_files_cluster(const struct conf *conf, const uint8_t cluster[16])
+{
+	return !conf->line[SETTING(cluster)] || !memcmp(conf->add.cluster, cluster, 16);
+}
+
+static int examine(struct inspection *seen, const char *path)
+{
+	int code = image_open(path, &seen->image) ?: inspect_replay(seen, NULL);
+
+	image_close(&seen->image);
+	return code;
+}
+
+/* A salvage to a block device may have been cut off between its superblock copies. */
+static int complete_superblocks(struct recovery *recovery)
+{
+	struct paxos_super next = *recovery->seen.super;
+	uint64_t size;
+	int fd, error, code = device_open(recovery->path, &fd, &size);
+
+	if (code)
+		return code;
+	step("salvage", "completing %s", recovery->path);
+	error = super_advance(fd, recovery->seen.super, &next);
+	close(fd);
+	return error ? fail(EXIT_REFUSED, "cannot write %s: %s", recovery->path, strerror(-error)) :
+		       examine(&recovery->seen, recovery->path);
+}
+
+/* Sets *@done if the journal is already the result of this request. */
+static int find_result(struct recovery *recovery, bool *done)
+{
+	const struct salvage_request *request = &recovery->request;
+	const struct inspection *seen = &recovery->seen;
+	const struct conf *conf = &recovery->conf;
+	struct device_label label;
+	const uint8_t *before;
+	int code;
+
+	*done = false;
+	if (!device_label(recovery->path, &label))
+		return EXIT_DONE;
+	code = examine(&recovery->seen, recovery->path);
+	if (code || !seen->readable || !seen->super->alone)
+		return code;
+	before = seen->super->ancestor[0].cluster;
+	if (request->sources ? !device_label(request->source[0], &label) ||
+			       memcmp(label.cluster, before, 16) :
+	    !is_files_cluster(conf, before) && !is_files_cluster(conf, seen->super->cluster))
+		return EXIT_DONE;
+	if (!seen->good && !is_files_cluster(conf, seen->super->cluster))
+		code = complete_superblocks(recovery);
+	*done = seen->good && seen->outcome == OUTCOME_OK && seen->voters == 1 && seen->is_voter;
+	return code;
+}
+
+/* The node's own disk comes first, so that the node keeps its id. */
+static int choose_sources(struct recovery *recovery)
+{
+	struct salvage_request *request = &recovery->request;
+	const struct conf *conf = &recovery->conf;
+	struct device_label label;
+	bool labeled = device_label(conf->device, &label);
+
+	recovery->has_own = labeled && is_files_cluster(conf, label.cluster);
+	if (!recovery->has_own && !request->sources)
+		return fail(EXIT_MISSING,
+			    "%s holds no journal of this group: name a surviving disk or a backup",
+			    conf->device);
+	if (labeled && request->sources && !request->target)
+		return args_fail(recovery->args,
+				 "%s holds a journal, which is never overwritten: add --to BLANK for the result",
+				 conf->device);
+	if (!recovery->has_own) {
+		request->target = recovery->path;
+		return EXIT_DONE;
+	}
+	memmove(request->source + 1, request->source, request->sources++ * sizeof(char *));
+	request->source[0] = conf->device;
+	return EXIT_DONE;
+}
+
+/* A voter counts even if it is full or lags, because that can be repaired without a loss. */
+static bool has_majority(const struct ipc_status *status)
+{
+	unsigned int alive = status->voter && status->state != PAXOS_STATE_FORGOTTEN &&
+			     status->state != PAXOS_STATE_SUSPENDED;
+
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		alive += at->voter && peer_is_up(at);
+	return (status->voters && alive >= quorum_need(status)) ||
+	       (status->leader && status->leader != status->node);
+}
+
+static int check_lost(struct recovery *recovery)
+{
+	const struct ipc_status *status = &recovery->status;
+	const struct conf *conf = &recovery->conf;
+	int code = node_start(conf, &recovery->status);
+
+	if (code)
+		return code;
+	step_wait("listen", "checking that no majority answers");
+	poll(NULL, 0, LISTEN_ELECTIONS * (status->election_ms ?: conf_election_ms(conf)));
+	code = node_look(conf, &recovery->status, &recovery->running);
+	if (code)
+		return code;
+	if (has_majority(status))
+		return fail(EXIT_REFUSED,
+			    "group %s still has a majority, and recovering it would split it: replace the lost members instead",
+			    conf->group);
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->member && peer_is_up(at) && at->chosen > status->chosen &&
+		    recovery->request.sources == 1)
+			return fail(EXIT_REFUSED,
+				    "node %u has slots through %" PRIu64 ", but this node only through %"
+				    PRIu64 ": recover the group there", at->node, at->chosen,
+				    status->chosen);
+	return EXIT_DONE;
+}
+
+/* Only a node can ask the group, so a stopped one is started if its disk is intact. */
+static int check_group(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	int code = node_look(conf, &recovery->status, &recovery->running);
+	bool can_start = !code && !recovery->running && recovery->has_own &&
+			 !examine(&recovery->seen, conf->device) && !recovery->seen.backup_of &&
+			 recovery->seen.outcome <= OUTCOME_FORGOTTEN;
+
+	if (code)
+		return code;
+	if (recovery->running || (can_start && settings.force))
+		return check_lost(recovery);
+	if (!can_start)
+		warning("this host has no node that can check whether group %s still runs elsewhere: make sure that it does not",
+			conf->group);
+	return EXIT_DONE;
+}
+
+static void warn_of_applications(const struct conf *conf)
+{
+	if (conf->add.locks)
+		warning("the recovered log may lack grants, so two hosts could hold a lock and tokens could repeat: first stop every holder on the other hosts");
+	else if (!conf->add.kernel)
+		warning("the application's files may have values that the recovered log lacks: first copy them on every host");
+}
+
+static int salvage(struct recovery *recovery)
+{
+	struct salvage_request *request = &recovery->request;
+	int code = choose_sources(recovery) ?: check_group(recovery);
+
+	if (code)
+		return code;
+	if (!settings.force)
+		warn_of_applications(&recovery->conf);
+	request->preview = true;
+	code = salvage_disks(recovery->args, request);
+	if (!code && recovery->running)
+		code = node_stop(&recovery->conf);
+	if (code)
+		return code;
+	step("salvage", "making %s the only member of a new cluster", recovery->path);
+	request->preview = false;
+	return salvage_disks(recovery->args, request) ?: examine(&recovery->seen, recovery->path);
+}
+
+/* The file still names the old disk, from which the node may have run since the salvage. */
+static int adopt(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	struct inspection *old = must(calloc(1, sizeof(*old)));
+	uint64_t last = le64_to_cpu(recovery->seen.super->alone) - 1;
+	struct device_label label;
+	int code = recovery->running ? check_lost(recovery) : EXIT_DONE;
+
+	if (!code && device_label(conf->device, &label))
+		code = examine(old, conf->device);
+	if (!code && old->delivered > last)
+		code = fail(EXIT_REFUSED,
+			    "%s is an earlier salvage through slot %" PRIu64 ", but %s now has slots through %"
+			    PRIu64 ": give --to a blank device or a new file", recovery->path, last,
+			    conf->device, old->delivered);
+	if (!code && !settings.force)
+		code = fail(EXIT_REFUSED,
+			    "%s is already salvaged, and values that it lacks will be lost: to continue from it, add --force",
+			    recovery->path);
+	free(old->live);
+	free(old);
+	return code ?: recovery->running ? node_stop(conf) : EXIT_DONE;
+}
+
+/* Finds the [peer] section of this host, which is another node's if a backup came from there. */
+static int find_own(const struct recovery *recovery, uint16_t *own)
+{
+	struct conf conf;
+	int code = conf_read(recovery->conf.path, &conf) ?: conf_place(&conf, 0);
+
+	*own = conf.node;
+	return code;
+}
+
+static int configure(struct recovery *recovery, uint16_t own)
+{
+	const struct paxos_super *super = recovery->seen.super;
+	struct conf *conf = &recovery->conf;
+	char cluster[UUID_TEXT_MAX], node[8];
+	struct edit edit = { .alone = le16_to_cpu(super->node) };
+	bool moved = !device_same(recovery->path, conf->device);
+
+	/* The file may have gained peers since it was rewritten. */
+	if (conf->line[SETTING(cluster)] && is_files_cluster(conf, super->cluster) && !moved)
+		return EXIT_DONE;
+	step("configure", "rewriting %s for the new cluster", conf->path);
+	sprintf(node, "%u", edit.alone);
+	edit.own = own ?: edit.alone;
+	edit.value[SETTING(cluster)] = text_uuid(super->cluster, cluster);
+	edit.value[SETTING(device)] = moved ? recovery->path : NULL;
+	edit.value[SETTING(node)] = conf->add.node ? node : NULL;
+	edit.value[SETTING(never_lead)] = "";
+	edit.value[SETTING(role)] = "";
+	return edit_apply(conf->path, &edit) ?: conf_read(recovery->args->word[0], conf);
+}
+
+static int report(const struct recovery *recovery)
+{
+	const struct inspection *seen = &recovery->seen;
+	const struct conf *conf = &recovery->conf;
+	uint64_t identical = le64_to_cpu(seen->super->ancestor[0].through);
+	json_t *result = json_incref(recovery->request.result);
+	char cluster[UUID_TEXT_MAX];
+
+	json_object_update_new(result,
+			       json_pack("{s:s,s:i,s:s,s:o,s:I}", "group", conf->group,
+					 "node", recovery->status.node,
+					 "cluster", text_uuid(seen->super->cluster, cluster),
+					 "device", json_text(conf->device),
+					 "identical", (json_int_t)identical));
+	if (!settings.json && !settings.brief) {
+		if (!log_is_reserved(&conf->add))
+			printf("do: start the application and check its data; keep any snapshot beyond slot %"
+			       PRIu64 ", because the log may lack its values\n", identical);
+		puts("do: rotate the key if a host was lost, and let the other hosts join as new nodes");
+	}
+	return step_finish(result, "group %s: node %u is the only voter of cluster %s, whose log equals the old one through slot %"
+			   PRIu64, conf->group, recovery->status.node, cluster, identical);
+}
+
+static int recover(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	uint16_t own = 0;
+	bool done = false;
+	int code = node_look(conf, &recovery->status, &recovery->running);
+
+	/* An unreadable journal must not be taken for a lost one. */
+	if (!code && access(conf->device, R_OK) && errno == EACCES)
+		code = fail(EXIT_REFUSED, "no permission to read %s", conf->device);
+	code = code ?: find_own(recovery, &own) ?: find_result(recovery, &done);
+	if (code)
+		return code;
+	if (!done)
+		code = salvage(recovery);
+	else if (!device_same(recovery->path, conf->device))
+		code = adopt(recovery);
+	return code ?: configure(recovery, own) ?: node_start(conf, &recovery->status) ?:
+	       node_wait(conf, "voter") ?: report(recovery);
+}
+
+static int recover_run(const struct args *args)
+{
+	struct recovery *recovery = must(calloc(1, sizeof(*recovery)));
+	struct salvage_request *request = &recovery->request;
+	struct conf *conf = &recovery->conf;
+	int lock, code = args_words(args, 1, 1 + SALVAGE_WORDS_MAX);
+
+	step_reset();
+	for (int i = 1; !code && i < args->count; i++)
+		request->source[request->sources++] = args->word[i];
+	code = code ?: args_store(args, request) ?: conf_read(args->word[0], conf);
+	recovery->args = args;
+	recovery->path = request->target ?: conf->device;
+	request->result = json_object();
+	code = code ?: edit_check_path(recovery->path) ?: edit_lock(conf->path, &lock);
+	if (!code) {
+		code = conf_read(args->word[0], conf) ?: recover(recovery);
+		close(lock);
+	}
+	json_decref(request->result);
+	free(recovery->seen.live);
+	free(recovery);
+	return code;
+}
+
+COMMAND(recover, "recover", recover_run, CATEGORY_RECOVERY, "GROUP [DISK|BACKUP]...",
+	"continue on this host alone after a majority is lost", .example = "kv --force",
+	.options = salvage_options, .changes = true,
+	.notes = "This is a last resort: values that the disks lack are lost permanently. The log "
+		 "comes from this node's disk and from those given. Without --force, the command "
+		 "only says what would be lost.",
+	.force = "accept the loss, and recover the group");

@@ -1,0 +1,403 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl resize: grows a node's journal, or moves it to another device.  The node keeps its id,
+ * its disk UUID, its promises and its log, so the other members see only a restart.
+ *
+ * In place, one superblock update switches to the larger ring.  dormant.c explains a move.  Either
+ * way, the copy is replayed and compared with the original before anything refers to it.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+#include <uuid/uuid.h>
+
+#include "../cli/node.h"
+#include "../procedure/edit.h"
+#include "../procedure/node.h"
+#include "../procedure/step.h"
+#include "backing.h"
+#include "copy.h"
+#include "dormant.h"
+#include "durability.h"
+#include "layout.h"
+#include "procedures.h"
+
+struct resize {
+	struct conf conf;
+	const char *path;		/* where the journal is to be */
+	uint64_t size;			/* --size; 0: not given */
+	struct ipc_status status;
+	bool running;
+	bool stopped;			/* by this command */
+	struct paxos_super super;	/* the source's, when the command began */
+	struct backing file;		/* the destination, if that is a file */
+	struct inspection from;
+	struct copy copy;
+};
+
+static int write_failed(const struct resize *resize, int error)
+{
+	if (!error)
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "cannot write %s: %s", resize->path, strerror(-error));
+}
+
+static bool is_file(const char *path)
+{
+	return backing_is_file(path) || (access(path, F_OK) && errno == ENOENT);
+}
+
+/* Reads a superblock of a device that may be in use.  Returns the device's size, or 0. */
+static uint64_t peek(const char *path, struct paxos_super *super)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	off_t size;
+
+	if (fd < 0)
+		return 0;
+	/* The module's writes bypass the page cache of a block device. */
+	if (!backing_is_file(path))
+		device_try_direct_io(fd);
+	size = lseek(fd, 0, SEEK_END);
+	if (size < 0 || !super_read(fd, size, super))
+		size = 0;
+	close(fd);
+	return size;
+}
+
+/* Chooses the size of the new ring.  @device_size is ignored for a file. */
+static int choose_size(struct resize *resize, uint64_t device_size)
+{
+	uint64_t old = le64_to_cpu(resize->super.ring_size), *size = &resize->copy.ring_size;
+	uint64_t most = layout_ring_size(is_file(resize->path) ? UINT64_MAX : device_size);
+
+	*size = resize->size & ~(uint64_t)(PAXOS_BLOCK_SIZE - 1);
+	if (!*size)
+		*size = is_file(resize->path) ? old : port_max(most, old);
+	if (*size > most)
+		return fail(EXIT_REFUSED, "%s has space for a journal of %" PRIu64
+			    " bytes at most, but %" PRIu64 " are needed", resize->path, most, *size);
+	if (*size < old)
+		return fail(EXIT_REFUSED, "the journal has %" PRIu64
+			    " bytes and cannot shrink: replace the node instead", old);
+	return EXIT_DONE;
+}
+
+/* Stopping a node takes nothing from a group that is waiting only for journal space. */
+static bool is_stalled_by_space(const struct ipc_status *status)
+{
+	bool full = journal_full(status);
+
+	for (unsigned int i = 0; i < status->peers; i++)
+		full |= status->peer[i].voter && status->peer[i].full;
+	return full && status->quorum.tolerance < 0 && status->voters_up == status->voters;
+}
+
+static int stop(struct resize *resize)
+{
+	int code = node_look(&resize->conf, &resize->status, &resize->running);
+
+	if (code || !resize->running)
+		return code;
+	if (!settings.force && !is_stalled_by_space(&resize->status)) {
+		const char *outer = output_context("the node must restart, and only --force accepts an outage: ");
+
+		step_wait("wait", "waiting until the node is safe to stop");
+		code = node_wait(&resize->conf, "safe-to-stop");
+		output_context(outer);
+	}
+	code = code ?: node_stop(&resize->conf);
+	resize->stopped = !code;
+	return code;
+}
+
+/* The caller closes the image in any case. */
+static int open_source(struct resize *resize)
+{
+	struct inspection *from = &resize->from;
+	struct image *image = &from->image;
+	int fd, code = device_open(resize->conf.device, &fd, &image->size);
+
+	if (code)
+		return code;
+	image->path = resize->conf.device;
+	image->fd = fd;
+	device_try_direct_io(fd);
+	code = inspect_replay(from, NULL);
+	if (code)
+		return code;
+	if (from->outcome != OUTCOME_OK || from->faulty)
+		return fail(EXIT_UNHEALTHY, "%s is damaged (%s): replace the node instead",
+			    image->path, from->faulty ? "it has corrupt values" : from->reason);
+	if (memcmp(from->super->disk, resize->super.disk, sizeof(resize->super.disk)))
+		return fail(EXIT_REFUSED, "%s has just been reformatted", image->path);
+	return EXIT_DONE;
+}
+
+static int copy_and_compare(struct resize *resize)
+{
+	const struct inspection *from = &resize->from, *copy = &resize->copy.seen;
+	int error;
+
+	step("copy", "copying and verifying the journal");
+	resize->copy.from = from;
+	error = copy_journal(&resize->copy);
+	if (error == -EFBIG)
+		return fail(EXIT_REFUSED, "the journal is unchanged, because its contents need more space to be rearranged: use a size of at least %"
+			    PRIu64 "M", (uint64_t)((from->ring.size + from->bytes) >> 20) + 2);
+	if (error)
+		return write_failed(resize, error);
+	if (copy->outcome != OUTCOME_OK || copy->damages > from->damages ||
+	    copy->next != from->next || copy->delivered != from->delivered ||
+	    memcmp(&copy->vow, &from->vow, sizeof(copy->vow)) ||
+	    memcmp(copy->records, from->records, sizeof(copy->records)))
+		return fail(EXIT_UNHEALTHY, "the journal is unchanged, because %s does not return what was written: check that device",
+			    resize->path);
+	return EXIT_DONE;
+}
+
+/* The last two superblock copies must leave the space that the ring will take. */
+static int extend(struct resize *resize)
+{
+	struct inspection *from = &resize->from;
+	uint64_t size = PAXOS_RING_OFFSET + resize->copy.ring_size + PAXOS_RING_TAIL;
+	struct backing file = {
+		.path = resize->path, .fd = from->image.fd,
+		.old_size = from->image.size, .size = from->image.size,
+	};
+	int code = EXIT_DONE;
+
+	if (size <= from->image.size)
+		return EXIT_DONE;
+	step("extend", "extending %s", resize->path);
+	if (backing_is_file(resize->path))
+		code = backing_allocate(&file, resize->copy.ring_size);
+	/* The new copies must not overlap the old ones, which are in use until the switch. */
+	if (!code && size < from->image.size + PAXOS_RING_TAIL)
+		code = fail(EXIT_REFUSED, "a journal must grow by at least %u bytes", PAXOS_RING_TAIL);
+	code = code ?: write_failed(resize, super_extend(from->image.fd, from->super, size));
+	from->image.size = size;
+	return code ?: inspect_replay(from, NULL);
+}
+
+static int grow(struct resize *resize)
+{
+	struct inspection *from = &resize->from;
+	struct copy *copy = &resize->copy;
+	int code = stop(resize) ?: open_source(resize) ?: extend(resize);
+
+	if (code)
+		return code;
+	step("format", "formatting the added space");
+	copy->to = from->image;
+	copy->in_place = true;
+	code = write_failed(resize, copy_prepare(copy->to.fd, from->super, from->ring.size,
+						 copy->ring_size)) ?: copy_and_compare(resize);
+	if (code)
+		return code;
+	step("switch", "switching to the larger journal");
+	return write_failed(resize, super_advance(copy->to.fd, from->super, &copy->super));
+}
+
+/* An earlier move of this journal may have left a dormant copy, which can be overwritten. */
+static int check_destination(const struct resize *resize, int fd, uint64_t size)
+{
+	struct paxos_super super;
+
+	if (super_read(fd, size, &super) && dormant_kind(&super) > DORMANT_BACKUP &&
+	    !memcmp(super.disk, resize->super.disk, sizeof(super.disk)))
+		return device_check_not_reused(resize->path);
+	if (!is_file(resize->path))
+		return device_check_blank(resize->path, fd, size);
+	return size ? fail(EXIT_REFUSED, "%s already exists: give the name of a new file",
+			   resize->path) : EXIT_DONE;
+}
+
+/* After a success, close_destination() must follow. */
+static int open_destination(struct resize *resize)
+{
+	struct image *to = &resize->copy.to;
+	struct backing *file = &resize->file;
+	int code;
+
+	to->path = resize->path;
+	if (is_file(to->path)) {
+		code = choose_size(resize, 0) ?: backing_begin(file, to->path);
+		if (code)
+			return code;
+		code = check_destination(resize, file->fd, file->size) ?:
+		       backing_allocate(file, resize->copy.ring_size);
+		if (code)
+			return backing_finish(file, code);
+		durability_warn(to->path, file->fd);
+		to->fd = file->fd;
+		to->size = file->size;
+		return EXIT_DONE;
+	}
+	code = device_open(to->path, &to->fd, &to->size);
+	if (code)
+		return code;
+	code = device_check_unzoned(to->path, to->fd) ?:
+	       (settings.force ? EXIT_DONE : device_check_aligned(to->path, to->fd)) ?:
+	       choose_size(resize, to->size) ?: check_destination(resize, to->fd, to->size);
+	if (code)
+		close(to->fd);
+	return code;
+}
+
+static int close_destination(struct resize *resize, int code)
+{
+	if (resize->file.path)
+		return backing_finish(&resize->file, code);
+	close(resize->copy.to.fd);
+	return code;
+}
+
+/* The node runs until the destination is formatted. */
+static int fill_destination(struct resize *resize)
+{
+	struct copy *copy = &resize->copy;
+	struct dormant_note note = { 0 };
+	int code, fd = copy->to.fd;
+
+	step("format", "formatting %s", resize->path);
+	device_try_direct_io(fd);
+	uuid_generate_random(note.move);
+	strcpy(note.other, resize->conf.device);
+	/* Until the copy is complete, the destination only refers to the source. */
+	copy->super = resize->super;
+	copy->super.device_size = cpu_to_le64(copy->to.size);
+	dormant_set(&copy->super, DORMANT_RETIRED, &note);
+	code = write_failed(resize, super_replace(fd, NULL, 0, &copy->super, copy->to.size) ?:
+				    copy_prepare(fd, &resize->super, 0, copy->ring_size)) ?:
+	       stop(resize) ?: open_source(resize) ?: copy_and_compare(resize);
+	if (code)
+		return code;
+	dormant_set(&copy->super, DORMANT_ARRIVING, &note);
+	return write_failed(resize, super_replace(fd, NULL, 0, &copy->super, copy->to.size));
+}
+
+static int name_destination(struct resize *resize)
+{
+	struct edit edit = { 0 };
+
+	step("configure", "setting device = %s in %s", resize->path, resize->conf.path);
+	edit.value[SETTING(device)] = resize->path;
+	return edit_apply(resize->conf.path, &edit);
+}
+
+static int move(struct resize *resize)
+{
+	const struct image *source = &resize->from.image;
+	int code = open_destination(resize);
+
+	if (code)
+		return code;
+	code = close_destination(resize, fill_destination(resize)) ?: name_destination(resize);
+	if (code)
+		return code;
+	/* The start of the node completes the move. */
+	step("retire", "retiring %s, which can be reused once this command has ended",
+	     source->path);
+	return dormant_retire(source->fd, source->size, resize->path, &resize->copy.super);
+}
+
+/* Completes what an interruption has left, as a start of the node would. */
+static int settle(const char *path)
+{
+	uint64_t size;
+	int fd, code = device_open(path, &fd, &size);
+
+	if (code)
+		return code;
+	code = dormant_settle(path, fd, size);
+	close(fd);
+	return code;
+}
+
+static int change_journal(struct resize *resize)
+{
+	const struct conf *conf = &resize->conf;
+	uint64_t size;
+	int code = node_look(conf, &resize->status, &resize->running);
+
+	if (!code && !resize->running)
+		code = settle(conf->device);
+	if (code)
+		return code;
+	size = peek(conf->device, &resize->super);
+	if (!size)
+		return fail(EXIT_MISSING, "cannot read a journal on %s: see paxosctl inspect",
+			    conf->device);
+	if (conf->line[SETTING(cluster)] &&
+	    memcmp(conf->add.cluster, resize->super.cluster, sizeof(conf->add.cluster)))
+		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(cluster)],
+				 "%s belongs to another cluster", conf->device);
+	if (!device_same(resize->path, conf->device))
+		return move(resize);
+	code = choose_size(resize, size);
+	if (code || resize->copy.ring_size == le64_to_cpu(resize->super.ring_size))
+		return code;
+	return grow(resize);
+}
+
+static int run(struct resize *resize)
+{
+	struct conf *conf = &resize->conf;
+	const struct ipc_status *status = &resize->status;
+	char path[PATH_MAX];
+	int started, code = change_journal(resize);
+
+	image_close(&resize->from.image);
+	if (code && !resize->stopped)
+		return code;
+	/* After a failure too, the file names a journal from which the node can start. */
+	strcpy(path, conf->path);
+	started = conf_read(path, conf) ?: node_start(conf, &resize->status);
+	if (code || started)
+		return code ?: started;
+	if (status->state == PAXOS_STATE_SUSPENDED || status->state == PAXOS_STATE_FORGOTTEN)
+		return fail(EXIT_UNHEALTHY, "the node does not run: %s", status->reason);
+	return step_finish(json_pack("{s:s,s:i,s:o,s:I}", "group", conf->group,
+				     "node", status->node, "device", json_text(conf->device),
+				     "ring_bytes", (json_int_t)resize->copy.ring_size),
+			   "group %s: node %u runs with a journal of %" PRIu64 " MiB on %s",
+			   conf->group, status->node, resize->copy.ring_size >> 20, conf->device);
+}
+
+#define OPTIONS_OF struct resize
+static const struct option_row resize_options[] = {
+	{ "size", "BYTES", "the new size (default: a whole block device, or unchanged for a file)",
+	  AS_SIZE(size, PAXOS_RING_MIN) },
+	{ 0 },
+};
+
+static int resize_run(const struct args *args)
+{
+	struct resize *resize = must(calloc(1, sizeof(*resize)));
+	struct conf *conf = &resize->conf;
+	int lock, code = args_words(args, 1, 2) ?: args_store(args, resize);
+
+	step_reset();
+	resize->from.image.fd = -1;
+	resize->path = args->count > 1 ? args->word[1] : conf->device;
+	code = code ?: conf_read(args->word[0], conf) ?: edit_check_path(resize->path) ?:
+	       edit_lock(conf->path, &lock);
+	if (!code) {
+		/* Another command may have changed the file while it had the lock. */
+		code = conf_read(args->word[0], conf) ?: run(resize);
+		close(lock);
+	}
+	free(resize->from.live);
+	free(resize);
+	return code;
+}
+
+COMMAND(resize, "resize", resize_run, CATEGORY_SPACE, "GROUP [DEVICE]",
+	"grow this node's journal, or move it to another device", .example = "kv --size 1G",
+	.options = resize_options, .changes = true,
+	.notes = "The node keeps its id and its log. It is stopped once that is safe, and is "
+		 "running when the command ends. DEVICE is a blank block device or a new file.",
+	.force = "stop the node even if the group needs it");
