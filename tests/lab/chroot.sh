@@ -107,6 +107,17 @@ inside() { # as enter
 		bash -euc "$(declare -f enter); enter \"\$@\"" chroot.sh "$@"
 }
 
+# A signal ends only this shell.  Killing the first process of the PID namespace ends the others,
+# and unshare exits once they are gone.
+end_inside() {
+	local child='' first=''
+	read -r child _ <"/proc/$$/task/$$/children" || true
+	[ -n "$child" ] || return 0
+	read -r first _ <"/proc/$child/task/$child/children" || true
+	kill -KILL "${first:-$child}" 2>/dev/null || true
+	while [ -e "/proc/$child/fd/2" ]; do sleep 0.05; done
+}
+
 run() { # [--bind source:destination]... directory command [argument]...
 	local binds=() directory
 	while [ "${1-}" = --bind ]; do
@@ -116,7 +127,7 @@ run() { # [--bind source:destination]... directory command [argument]...
 	directory=$1
 	shift
 	scratch=$(mktemp -d "$cache/work.XXXXXX")
-	trap 'rm -rf "$scratch"' EXIT
+	trap 'end_inside; rm -rf "$scratch"' EXIT
 	inside "$directory" "$scratch" "${binds[@]}" -- "$@"
 }
 
