@@ -201,7 +201,7 @@ static int report(const struct backup *backup)
 
 int backup_journal(const char *group, const char *file)
 {
-	int code;
+	int code = EXIT_DONE;
 	struct ipc *ipc = ipc_get(&code);
 	struct backup *backup;
 

@@ -194,14 +194,14 @@ static int salvage(struct recovery *recovery)
 	if (!settings.force)
 		warn_of_applications(&recovery->conf);
 	request->preview = true;
-	code = salvage_disks(recovery->args, request);
+	code = salvage_disks(recovery->args, *request);
 	if (!code && recovery->running)
 		code = node_stop(&recovery->conf);
 	if (code)
 		return code;
 	step("salvage", "making %s the only member of a new cluster", recovery->path);
 	request->preview = false;
-	return salvage_disks(recovery->args, request) ?: examine(&recovery->seen, recovery->path);
+	return salvage_disks(recovery->args, *request) ?: examine(&recovery->seen, recovery->path);
 }
 
 /* The file still names the old disk, from which the node may have run since the salvage. */

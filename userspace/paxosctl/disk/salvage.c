@@ -394,15 +394,16 @@ static int check_request(const struct args *args, const struct salvage_request *
 	return EXIT_DONE;
 }
 
-int salvage_disks(const struct args *args, const struct salvage_request *request)
+int salvage_disks(const struct args *args, struct salvage_request request)
 {
 	struct inspection *seen;
-	int code = check_request(args, request);
+	int code = check_request(args, &request);
 
 	if (code)
 		return code;
 	seen = must(calloc(1, sizeof(*seen)));
-	code = request->target ? salvage_to_target(seen, request) : salvage_in_place(seen, request);
+	code = request.target ? salvage_to_target(seen, &request) :
+				salvage_in_place(seen, &request);
 	free(seen->live);
 	free(seen);
 	return code;
@@ -415,7 +416,7 @@ static int salvage_run(const struct args *args)
 	char device[PAXOS_DEVICE_PATH_MAX + 1];
 
 	return args_words(args, 1, 1) ?: args_store(args, &request) ?:
-	       inspect_find_device(&request.source[0], device) ?: salvage_disks(args, &request);
+	       inspect_find_device(&request.source[0], device) ?: salvage_disks(args, request);
 }
 
 COMMAND(salvage, "salvage", salvage_run, CATEGORY_RECOVERY, "DEVICE|GROUP",

@@ -19,6 +19,6 @@ struct salvage_request {
 extern const struct option_row salvage_options[];
 
 /* Without --force, says what would be lost and fails.  Returns an exit status. */
-int salvage_disks(const struct args *args, const struct salvage_request *request);
+int salvage_disks(const struct args *args, struct salvage_request request);
 
 #endif
