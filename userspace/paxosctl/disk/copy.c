@@ -30,13 +30,13 @@ struct copier {
 
 int copy_prepare(int fd, const struct paxos_super *super, uint64_t kept, uint64_t ring_size)
 {
-	struct layout layout = { .ring_size = ring_size, .stamped = kept };
+	struct layout layout = { .ring_size = ring_size };
 	struct progress progress;
 	int error;
 
 	memcpy(layout.disk, super->disk, sizeof(layout.disk));
 	progress_start(&progress, "formatting", ring_size);
-	error = stamp_ring(fd, &layout, &progress);
+	error = stamp_rest(fd, &layout, kept, &progress);
 	progress_end(&progress);
 	return error;
 }

@@ -15,7 +15,6 @@
 struct layout {
 	uint64_t device_size;	/* bytes */
 	uint64_t ring_size;	/* bytes, a multiple of PAXOS_BLOCK_SIZE */
-	uint64_t stamped;	/* bytes at the start of the ring that stamp_ring() leaves alone */
 	uint8_t cluster[16];
 	uint8_t disk[16];
 	uint16_t node;
@@ -60,6 +59,8 @@ int super_finish_extension(int fd, uint64_t size);
 /* Reads the newest valid copy on a device of @size bytes; false if there is none. */
 bool super_read(int fd, uint64_t size, struct paxos_super *super);
 int stamp_ring(int fd, const struct layout *layout, struct progress *progress);
+/* The same, except for the first @kept bytes of the ring. */
+int stamp_rest(int fd, const struct layout *layout, uint64_t kept, struct progress *progress);
 
 /* The whole of it, in the order that leaves no mixture behind if it is cut off. */
 int layout_write(int fd, const struct layout *layout, struct progress *progress);

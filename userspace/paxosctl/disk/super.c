@@ -251,13 +251,12 @@ static void report_stamped(struct progress *progress, uint64_t done, struct pace
 	progress_update(progress, done, note);
 }
 
-static int stamp_all(int fd, const struct layout *layout, struct paxos_sector *sector,
-		     struct progress *progress)
+static int stamp_all(int fd, const struct layout *layout, uint64_t done,
+		     struct paxos_sector *sector, struct progress *progress)
 {
 	struct pace pace = { .began_us = now_us(), .next_line_s = ESTIMATE_AFTER_S };
 	struct paxos_super super;
 	struct paxos_ring ring;
-	uint64_t done = layout->stamped;
 
 	super_build(&super, layout, 0);
 	paxos_super_ring(&super, &ring);
@@ -278,7 +277,7 @@ static int stamp_all(int fd, const struct layout *layout, struct paxos_sector *s
 	return fsync(fd) ? -errno : 0;
 }
 
-int stamp_ring(int fd, const struct layout *layout, struct progress *progress)
+int stamp_rest(int fd, const struct layout *layout, uint64_t kept, struct progress *progress)
 {
 	struct paxos_sector *sector = aligned_alloc(PAXOS_BLOCK_SIZE, STAMP_BYTES);
 	int error;
@@ -286,7 +285,12 @@ int stamp_ring(int fd, const struct layout *layout, struct progress *progress)
 	if (!sector)
 		return -ENOMEM;
 	memset(sector, 0, STAMP_BYTES);
-	error = stamp_all(fd, layout, sector, progress);
+	error = stamp_all(fd, layout, kept, sector, progress);
 	free(sector);
 	return error;
+}
+
+int stamp_ring(int fd, const struct layout *layout, struct progress *progress)
+{
+	return stamp_rest(fd, layout, 0, progress);
 }
