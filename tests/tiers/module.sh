@@ -121,3 +121,7 @@ tier_detours() {
 }
 
 tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }
+
+add_tiers lab upkeep:400
+
+tier_upkeep() { in_guest stock lab 1800 upkeep --virtual-time --memory 1536; }

@@ -10,6 +10,8 @@
 
 #include "commands.h"
 #include "cli/output.h"
+#include "disk/procedures.h"
+#include "group/keyrotate.h"
 #include "paxos/disk.h"
 #include "paxos/version.h"
 #include "cli/suggest.h"
@@ -24,8 +26,10 @@ static const struct command *const commands[] = {
 	&monitor_command, &stats_command, &bench_command, &member_list_command, &member_add_command,
 	&member_promote_command, &member_remove_command, &member_replace_command,
 	&member_move_command, &leader_command, &leader_transfer_command, &upgrade_finalize_command,
-	&genkey_command, &key_add_command, &key_use_command, &key_drop_command, &trim_command,
+	&genkey_command, &key_rotate_command,
+	&key_add_command, &key_use_command, &key_drop_command, &resize_command, &trim_command,
 	&snapshot_installed_command, &claim_set_command, &claim_del_command, &claim_list_command,
+	&recover_command,
 	&backup_command, &compare_command, &inspect_command, &salvage_command, &format_command,
 	&group_add_command, &group_del_command, &group_list_command, &peer_add_command,
 	&peer_del_command, &peer_list_command, &help_command, &completion_command,

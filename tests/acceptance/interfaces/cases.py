@@ -175,6 +175,7 @@ LOCKS = {"group": "kv", "node": 1, "cluster": CLUSTER, "slot": int, "health": "c
 FILE = "/var/lib/paxos/kv.img"
 ADD = "group add kv --listen 10.1.0.1:7400 --device /dev/vda"
 LOCK_ADD = f"{ADD} --key-file /tmp/kv.key --locks"
+STEPS = {"changed": True, "steps": [str]}
 BACKED_UP = {"file": "/tmp/backup", "slot": int, "bytes": int, "complete": True}
 COMPARED = {"group": "kv", "slot": int, "result": "equal",
             "nodes": [{"id": int, "digest": (re.compile("[0-9a-f]{16}"), None),
@@ -203,6 +204,10 @@ printf '\\377\\376' >/tmp/binary
 echo AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8= >/tmp/kv.key
 cp /tmp/kv.key /tmp/read.key
 chmod 600 /tmp/kv.key
+cp -p /tmp/kv.key /tmp/solo.key && paxosctl genkey >/tmp/next.key && mkdir /tmp/solo
+printf '%s\\n' '[group]' 'device = /tmp/solo.img' 'listen = 10.1.0.4:7409' \
+	'key_file = /tmp/solo.key' >/tmp/solo/solo.conf
+paxosctl format /tmp/solo.img --cluster new --node 1 --voters 1 --size 16M
 """
 
 STORY = [
@@ -666,6 +671,24 @@ STORY = [
     (1, "--batch /tmp/missing", 5, "cannot open /tmp/missing"),
     (1, "-B - <<<'genkey'", 0, {"key": str}),
     (1, "-B - <<<'leader nope'", 5, "standard input:1: no group nope here"),
+
+    # Procedures, on a lone voter.
+    "modprobe loop; px 4 up /tmp/solo/solo.conf && px 4 -t 60 propose solo value",
+    (4, "key rotate /tmp/solo/solo.conf /tmp/next.key --force", 0,
+     {**STEPS, "group": "solo", "key": KEY, "stage": "complete", "pending": []}),
+    (4, "resize /tmp/solo/solo.conf --size 17M", 4, "only --force accepts an outage"),
+    (4, "resize /tmp/solo/solo.conf --size 17M --force", 0,
+     {**STEPS, "group": "solo", "node": 1, "device": "/tmp/solo.img", "ring_bytes": 17 << 20}),
+    (4, "backup solo /tmp/backup.log -t 60", 0,
+     {**STEPS, **BACKED_UP, "file": "/tmp/backup.log", "trimmed": 0}),
+    "px 4 down solo && mv /tmp/solo.img /tmp/lost.img",
+    (4, "recover /tmp/solo/solo.conf --from /tmp/backup.log --to solo.img --latest --skip-missing", 1,
+     "absolute path"),
+    "px 4 recover /tmp/solo/solo.conf /tmp/backup.log --force",
+    (4, "recover /tmp/solo/solo.conf --force", 0,
+     {**STEPS, "changed": False, "group": "solo", "node": 1, "cluster": UUID, "device": "/tmp/solo.img",
+      "identical": int}),
+    "px 4 down solo",
 
     # A module that is installed but does not load.  Lockdown lasts until the guest stops.
     "px 3 down kv; rmmod paxos && echo extra/paxos.ko: >>/lib/modules/$(uname -r)/modules.dep",

@@ -169,6 +169,11 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 			       "%u of %u voters can vote, failure tolerance %d",
 			       voters_able(status), status->voters, status->quorum.tolerance);
 
+	/* No voter has failed, so a negative tolerance would mislead. */
+	if (status->quorum.tolerance < 0 && journal_full(status) &&
+	    status->voters_up == status->voters)
+		used = snprintf(text, GROUP_HEALTH_MAX, "all %u voters are up, but only %u can vote",
+				status->voters, voters_able(status));
 	if (status->voter && !status->quorum.can_vote) {
 		used += snprintf(text + used, GROUP_HEALTH_MAX - used, "; this node cannot");
 		used += append_lag(text, used, node_lag(status));

@@ -73,7 +73,7 @@ static void warn_of_other_size(const struct init *init)
 
 	if (init->size && init->size / PAXOS_BLOCK_SIZE != size / PAXOS_BLOCK_SIZE)
 		conf_warn(conf, 0,
-			  "ignoring --size: %s already has a journal of %" PRIu64 " bytes; to resize it, see Replace a disk in the operations guide",
+			  "ignoring --size: %s already has a journal of %" PRIu64 " bytes; to resize it, run paxosctl resize",
 			  conf->device, size);
 }
 

@@ -19,6 +19,7 @@
 #include "conf.h"
 #include "drift.h"
 #include "groups.h"
+#include "keyrotate.h"
 #include "marker.h"
 #include "../cli/output.h"
 #include "reload.h"
@@ -334,6 +335,8 @@ static int up_run(const struct args *args)
 			code = bring_up(&up, reloads || stays);
 		group_wipe_keys(&up.conf.add);
 	} while (stays && may_succeed_later(&up, code) && stay_await_retry());
+	if (!code)
+		rotation_resume(&up.conf);
 	if (code || !stays)
 		return code;
 	return output_flush_done(code) ?: stay(up.ipc, &up.conf);

@@ -37,7 +37,7 @@ int program_check(const struct queued *queued, struct ipc_status *status, const 
 		return fail(EXIT_REFUSED, "group %s runs Redis: %s", queued->group, redis);
 	if (status->kernel == PAXOS_KERNEL_MACHINE)
 		return fail(EXIT_REFUSED,
-			    "group %s runs a kernel state machine, not libpaxos: its state is in the log, so an image of a stopped node's disk is a complete backup",
+			    "group %s runs a kernel state machine, not libpaxos: its state is in the log, so paxosctl backup GROUP FILE is a complete backup",
 			    queued->group);
 	if (log_is_reserved(status) || !program_find(status, &app))
 		return fail(EXIT_REFUSED,

@@ -368,7 +368,7 @@ static void disk_cell(struct table *table, const struct ipc_status *status)
 
 	table_cell(table, percent >= 90 || journal_full(status) ? COLOR_BAD : COLOR_NONE,
 		   "%u%% of %" PRIu64 " MiB%s", percent, status->disk_size >> 20,
-		   journal_full(status) ? ", full" : "");
+		   journal_full(status) ? ", full (rest reserved)" : "");
 }
 
 static void version_cell(struct table *table, uint32_t version)
