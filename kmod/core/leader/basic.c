@@ -116,13 +116,17 @@ static bool round_is_done(const struct paxos_replica *r)
 
 /*
  * Has another node run a round within the backoff time, with nothing decided since this node's last
- * one?  Large promises on a thin link make a round longer than any fixed backoff.
+ * one?  Large promises on a thin link make a round longer than any fixed backoff.  A rival that has
+ * finished phase 1 counts only while a slot is undecided, because rounds for barriers decide
+ * nothing and can follow each other without end.
  */
 static bool rival_is_active(const struct paxos_replica *r)
 {
-	u64 heard_us = port_max(r->acceptor.promise.sent_us, r->election.leader_heard_us);
+	u64 promised_us = r->acceptor.promise.sent_us, led_us = r->election.leader_heard_us;
 
-	return r->commit < r->phase1.first && r->now_us < heard_us + r->basic.backoff_us;
+	return r->commit < r->phase1.first &&
+	       r->now_us < port_max(promised_us, led_us) + r->basic.backoff_us &&
+	       (promised_us > led_us || sees_gap(r));
 }
 
 /*

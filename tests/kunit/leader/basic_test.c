@@ -414,6 +414,24 @@ static void a_round_after_failures_waits_for_clear_paths(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
 }
 
+/* B runs a round for a barrier more often than A's backoff lasts. */
+static void rounds_that_decide_nothing_do_not_starve_a_proposer(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+	u32 i = 0;
+
+	lab_propose(lab, A, "x", 1);
+	r->basic.backoff_us = paxos_election_us(r) / 2;
+	do {
+		say_prepare(lab, B, A, ballot_of(9 + i, B), 1);
+		lab_write(lab, A);
+		say_heartbeat(lab, B, A, ballot_of(9 + i, B), 0);
+		lab_tick(lab, A, 100);
+	} while (++i < 15 && r->role == PAXOS_ROLE_FOLLOWER);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
+}
+
 /* B's round takes longer than A's backoff, as it does with large promises on a thin link. */
 static void a_round_after_failures_does_not_preempt_a_slow_one(struct kunit *test)
 {
@@ -460,6 +478,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_refusal_backs_off),
 	KUNIT_CASE(a_round_after_failures_waits_for_clear_paths),
 	KUNIT_CASE(a_round_after_failures_does_not_preempt_a_slow_one),
+	KUNIT_CASE(rounds_that_decide_nothing_do_not_starve_a_proposer),
 	KUNIT_CASE(busy_paths_do_not_prevent_a_round),
 	KUNIT_CASE(five_that_duel_all_decide),
 	KUNIT_CASE(three_that_duel_decide_whatever_gets_lost),
