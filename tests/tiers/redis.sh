@@ -19,7 +19,8 @@ redis_selftests() { # size, timeout, parts, guest's options...
 tier_redis() {
 	tests/redis/run "suite --quick" scripts clocks migration transfers identity failover admin \
 		backups cases countdown pipelines divergence convert expiry refusals reports \
-		subscribers states differential rules restarts verdicts versions watch blocking
+		subscribers states differential rules restarts verdicts versions watch blocking \
+		skew
 }
 
 tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery redis-health" --virtual-time; }

@@ -61,6 +61,7 @@
 #include "log/turn.h"
 #include "commands/unordered.h"
 #include "clients/waiting.h"
+#include "server/timer.h"
 
 #define USAGE \
 	"usage: --loadmodule paxos.so GROUP [NAME VALUE]...: see paxos-redis(7) for the arguments"
@@ -236,11 +237,12 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	call_open(ctx);
 	why = version_refusal(profile_allows) ?: conflict(ctx) ?: adopt_portable_file();
 	if (!why)
-		why = log_open(options.group, &events) ?: write_open() ?:
+		why = log_open(options.group, &events) ?: write_open() ?: timer_open() ?:
 		      pipelines_open(ctx, options.pipelines,
 				     options.offer_pipelines && !options.no_pipelines);
 	if (why) {
 		close_log();
+		timer_close();
 		return refuse(ctx, why);
 	}
 	read_local = options.local;
@@ -256,7 +258,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	info_open();
 	saving_open();
 	filter_open();
-	redis.create_timer(ctx, 0, begin, NULL);
+	timer_start(0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
 	timeline_open();
 	sync_open();

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Preloaded into a server: its wall clock is wrong by WRONG_S seconds.  Snapshots are written
- * slowly, so that the times that they contain differ if they are not taken together.
+ * Preloaded into a server: its wall clock is wrong by WRONG_S seconds, and an hour earlier while
+ * its directory has the file "set-back".  Snapshots are written slowly, so that the times that they
+ * contain differ if they are not taken together.
  */
 #define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
@@ -14,10 +17,11 @@
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
 	const char *wrong = getenv("WRONG_S");
-	int error = syscall(SYS_clock_gettime, clock, now);
+	int before = errno, error = syscall(SYS_clock_gettime, clock, now);
 
 	if (clock == CLOCK_REALTIME && wrong)
-		now->tv_sec += atol(wrong);
+		now->tv_sec += atol(wrong) - (faccessat(AT_FDCWD, "set-back", F_OK, 0) ? 0 : 3600);
+	errno = before;
 	return error;
 }
 

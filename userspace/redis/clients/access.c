@@ -13,6 +13,7 @@
 #include "access.h"
 #include "../log/run.h"
 #include "../server/call.h"
+#include "../server/timer.h"
 #include "../server/version.h"
 #include "command.h"
 
@@ -366,7 +367,7 @@ static void settle(struct redis_ctx *ctx, void *user)
 
 	cache.timer = 0;
 	if (paused || cache.was_paused)
-		call_later(&cache.timer, SETTLE_MS, settle);
+		timer_restart(&cache.timer, SETTLE_MS, settle);
 	cache.was_paused = paused;
 }
 
@@ -378,7 +379,7 @@ static void on_acl(struct redis_filter *filter)
 	cache.valid = false;
 	cache.has_lua_user = false;
 	cache.was_paused = redis.clients_paused();
-	call_later(&cache.timer, SETTLE_MS, settle);
+	timer_restart(&cache.timer, SETTLE_MS, settle);
 	if (count > 2 && filter_has(filter, 1, "setuser")) {
 		redis.filter_insert(filter, count, string_from(WRAPPER));
 		redis.filter_insert(filter, count, string_from(READ_WRAPPER));

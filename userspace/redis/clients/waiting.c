@@ -17,6 +17,7 @@
 #include "../log/write.h"
 #include "queues.h"
 #include "../log/turn.h"
+#include "../server/timer.h"
 #include "waiting.h"
 
 #define FOREVER_MS 1000000000000000ll	/* Redis's timers overflow not far above this */
@@ -184,7 +185,7 @@ void waiting_begin(struct client *client, const struct command *command,
 	waiter = new_waiter(client, command, argv, argc);
 	bytes_put(&waiter->operation, operation->at, operation->size);
 	if (ms)
-		waiter->timer = redis.create_timer(call_ctx, ms, on_timer, waiter);
+		waiter->timer = timer_start(ms, on_timer, waiter);
 	waiter->next = *at;
 	*at = waiter;
 	count++;
@@ -209,7 +210,7 @@ void waiting_end(struct waiter *waiter)
 		*at = waiter->next_over;
 	count--;
 	if (waiter->timer)
-		redis.stop_timer(call_ctx, waiter->timer, NULL);
+		timer_stop(waiter->timer);
 	bytes_free(&waiter->operation);
 	free(waiter);
 }

@@ -14,6 +14,7 @@
 #include "../clients/command.h"
 #include "../server/call.h"
 #include "../server/host.h"
+#include "../server/timer.h"
 #include "index.h"
 
 #define INDEXES_MAX 64
@@ -347,14 +348,14 @@ static void discard_idle(struct redis_ctx *ctx, void *user)
 		(*link)->idle = true;
 		link = &(*link)->next;
 	}
-	redis.create_timer(ctx, IDLE_MS, discard_idle, user);
+	timer_start(IDLE_MS, discard_idle, user);
 }
 
 void index_open(void)
 {
 	command_adapt("sadd", on_sadd);
 	command_adapt("smove", on_smove);
-	redis.create_timer(call_ctx, IDLE_MS, discard_idle, NULL);
+	timer_start(IDLE_MS, discard_idle, NULL);
 	redis.subscribe_keys(call_ctx, REDIS_NOTIFY_ALL | REDIS_NOTIFY_NEW | REDIS_NOTIFY_LOADED,
 			     on_key);
 }

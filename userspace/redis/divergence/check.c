@@ -17,6 +17,7 @@
 #include "../log/write.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/timer.h"
 #include "../snapshot/away.h"
 #include "../snapshot/extra.h"
 #include "../snapshot/guard.h"
@@ -130,7 +131,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 	vote_repeat();
 	if (is_due())
 		propose();
-	redis.create_timer(ctx, schedule.interval_ms, tick, NULL);
+	timer_start(schedule.interval_ms, tick, NULL);
 }
 
 static void save(struct bytes *bytes)
@@ -158,6 +159,6 @@ void check_open(uint64_t interval_ms)
 	extra_register(&extra);
 	schedule.interval_ms = interval_ms;
 	if (interval_ms)
-		redis.create_timer(call_ctx, interval_ms, tick, NULL);
+		timer_start(interval_ms, tick, NULL);
 	vote_open();
 }

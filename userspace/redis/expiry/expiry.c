@@ -22,6 +22,7 @@
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../server/host.h"
+#include "../server/timer.h"
 #include "../snapshot/guard.h"
 #include "expiry.h"
 #include "saved.h"
@@ -187,8 +188,8 @@ static void schedule(void)
 		return;
 	now = clock_steady_ms();
 	if (expiry.timer_at)
-		redis.stop_timer(call_ctx, expiry.timer, NULL);
-	expiry.timer = redis.create_timer(call_ctx, at > now ? at - now : 1, on_timer, NULL);
+		timer_stop(expiry.timer);
+	expiry.timer = timer_start(at > now ? at - now : 1, on_timer, NULL);
 	expiry.timer_at = at > 0 ? at : -1;
 }
 

@@ -10,6 +10,7 @@
 #include "../migrate/import.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/timer.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
 #include "announce.h"
@@ -146,7 +147,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 	ms = ms > CHECK_MIN_MS ? ms : CHECK_MIN_MS;
 	/* By then, a partitioned peer has stopped offering itself. */
 	announce_check(health.problem == PROBLEM_NONE, health.election_ms / ms + 2);
-	redis.create_timer(call_ctx, ms, tick, NULL);
+	timer_start(ms, tick, NULL);
 }
 
 /* Redis uses this error code for a replica that has lost its master. */
@@ -186,6 +187,6 @@ void health_open(void)
 	role->is_plain = is_up;
 	role->handle = probe;
 	report_open();
-	redis.create_timer(call_ctx, 0, tick, NULL);
+	timer_start(0, tick, NULL);
 	command_add_probe("paxos.health", 1, check);
 }

@@ -10,6 +10,7 @@
 #include "../../lib/log/session.h"
 #include "../../lib/names.h"
 #include "../server/call.h"
+#include "../server/timer.h"
 #include "log.h"
 
 #define CHORE_TIMEOUT_MS 10000
@@ -94,7 +95,7 @@ static void on_readable(int fd, void *user, int mask)
 		return;
 	}
 	redis.event_loop_del(fd, mask);
-	redis.create_timer(call_ctx, 0, watch_again, NULL);
+	timer_start(0, watch_again, NULL);
 }
 
 const char *log_open(const char *group, const struct log_events *handlers)

@@ -7,6 +7,7 @@
 #include "../clients/command.h"
 #include "../commands/verdicts.h"
 #include "../server/call.h"
+#include "../server/timer.h"
 #include "../server/version.h"
 #include "entry.h"
 #include "log.h"
@@ -170,7 +171,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 				member->node = 0;
 	combine();
 	announce(0);
-	redis.create_timer(ctx, ANNOUNCE_MS, tick, NULL);
+	timer_start(ANNOUNCE_MS, tick, NULL);
 }
 
 void profile_refresh(void)
@@ -189,7 +190,7 @@ void profile_open(void)
 	command_list_differences(&self.names);
 	combine();
 	peers_listen(MAGIC, on_announcement);
-	redis.create_timer(call_ctx, 0, tick, NULL);
+	timer_start(0, tick, NULL);
 }
 
 uint32_t profile_attach(struct bytes *operation)

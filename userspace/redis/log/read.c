@@ -17,6 +17,7 @@
 #include "../clients/transaction.h"
 #include "../expiry/expiry.h"
 #include "../server/clock.h"
+#include "../server/timer.h"
 #include "log.h"
 #include "read.h"
 #include "run.h"
@@ -169,7 +170,7 @@ void read_all(void)
 	if (away())
 		return;
 	if (call_under_way()) {
-		redis.create_timer(call_ctx, 0, read_later, NULL);
+		timer_start(0, read_later, NULL);
 		return;
 	}
 	while (held.first && expiry_has_ended(held.first->ticket))

@@ -10,6 +10,7 @@
 #include "../commands/review.h"
 #include "../commands/rewrite.h"
 #include "../server/call.h"
+#include "../server/timer.h"
 #include "log.h"
 #include "replay.h"
 #include "run.h"
@@ -68,8 +69,7 @@ static void find_end(struct redis_ctx *ctx, void *user)
 	if (readable && status.ready)
 		replay.known = log_end(&replay.through);
 	if (!replay.known)
-		redis.create_timer(ctx, readable && status.ready ? RETRY_MS : LOOK_MS, find_end,
-				   NULL);
+		timer_start(readable && status.ready ? RETRY_MS : LOOK_MS, find_end, NULL);
 }
 
 /* paxos.publish PUBLISH|SPUBLISH channel message */

@@ -15,6 +15,7 @@
 #include "../clients/request.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/timer.h"
 #include "../snapshot/extra.h"
 #include "../snapshot/guard.h"
 #include "entry.h"
@@ -188,7 +189,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 	finalize_if_new();
 	if (rules.version < RULES_NEWEST)
 		say_hello(0);
-	redis.create_timer(ctx, HELLO_MS, tick, NULL);
+	timer_start(HELLO_MS, tick, NULL);
 }
 
 /* PAXOS.FINALIZE [VERSION] [FORCE] */
@@ -255,5 +256,5 @@ void rules_open(void)
 	command_add_admin("paxos.finalize", -1, request_finalize, run_finalize);
 	extra_register(&extra);
 	peers_listen(HELLO_MAGIC, on_hello);
-	redis.create_timer(call_ctx, 0, tick, NULL);
+	timer_start(0, tick, NULL);
 }

@@ -7,6 +7,7 @@
  */
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/timer.h"
 #include "log.h"
 #include "peers.h"
 #include "survey.h"
@@ -216,7 +217,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 		tick_peer(peer);
 	if (survey.question.size)
 		end_if_answered();
-	redis.create_timer(ctx, TICK_MS, tick, NULL);
+	timer_start(TICK_MS, tick, NULL);
 }
 
 void survey_open(const struct survey_events *events)
@@ -225,5 +226,5 @@ void survey_open(const struct survey_events *events)
 	/* A peer may still hold its answer to this server's predecessor. */
 	survey.id = (uint64_t)clock_wall_ms() << 20;
 	peers_listen(MAGIC, on_message);
-	redis.create_timer(call_ctx, 0, tick, NULL);
+	timer_start(0, tick, NULL);
 }

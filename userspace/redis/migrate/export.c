@@ -22,6 +22,7 @@
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../server/host.h"
+#include "../server/timer.h"
 #include "../snapshot/guard.h"
 #include "../snapshot/rdb.h"
 #include "../snapshot/saving.h"
@@ -255,8 +256,7 @@ static void step(struct redis_ctx *ctx, void *user)
 	if (export->state != EXPORT_WAITING)
 		close_fd(&export->previous);
 	if (export->state != EXPORT_DONE) {
-		redis.create_timer(ctx, export->state == EXPORT_WAITING ? WAITING_MS : SENDING_MS,
-				   step, place);
+		timer_start(export->state == EXPORT_WAITING ? WAITING_MS : SENDING_MS, step, place);
 		return;
 	}
 	redis.unblock_client(export->blocked, NULL);
@@ -291,7 +291,7 @@ int export_start(struct redis_ctx *ctx)
 		.file = -1,
 		.sockets = { -1, -1 },
 	};
-	redis.create_timer(call_ctx, 0, step, place);
+	timer_start(0, step, place);
 	return REDIS_OK;
 }
 

@@ -22,6 +22,7 @@ struct redis_filter;
 struct redis_info;
 struct redis_cursor;
 struct redis_dict;
+struct redis_dict_iterator;
 
 enum {
 	REDIS_OK = 0,

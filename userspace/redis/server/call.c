@@ -84,13 +84,6 @@ enum redis_key_type call_key_type(struct redis_ctx *ctx, struct redis_string *na
 	return type;
 }
 
-void call_later(uint64_t *timer, int ms, void (*callback)(struct redis_ctx *ctx, void *user))
-{
-	if (*timer)
-		redis.stop_timer(call_ctx, *timer, NULL);
-	*timer = redis.create_timer(call_ctx, ms, callback, NULL);
-}
-
 void call_setting(const char *name, char *value, size_t size)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "CONFIG", "cc", "GET", name);

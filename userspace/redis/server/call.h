@@ -59,9 +59,6 @@ size_t call_key_length(struct redis_ctx *ctx, struct redis_string *name, int typ
 /* Does not touch the key. */
 enum redis_key_type call_key_type(struct redis_ctx *ctx, struct redis_string *name);
 
-/* Starts the timer *@timer, and stops it first unless it is 0. */
-void call_later(uint64_t *timer, int ms, void (*callback)(struct redis_ctx *ctx, void *user));
-
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);
 /* The same for a numeric setting; 0 if there is none. */

@@ -30,6 +30,7 @@ FUNCTION(EventLoopAdd,
 			       void *user));
 FUNCTION(EventLoopDel, int (*event_loop_del)(int fd, int mask));
 FUNCTION(EventLoopAddOneShot, int (*event_loop_one_shot)(void (*run)(void *user), void *user));
+/* These two follow the wall clock: use timer.h instead. */
 FUNCTION(CreateTimer,
 	 uint64_t (*create_timer)(struct redis_ctx *ctx, long long ms,
 				  void (*run)(struct redis_ctx *, void *user), void *user));
@@ -138,6 +139,12 @@ FUNCTION(DictGetC,
 	 void *(*dict_get)(struct redis_dict *dict, void *key, size_t size, int *missing));
 FUNCTION(DictSetC, int (*dict_set)(struct redis_dict *dict, void *key, size_t size, void *value));
 FUNCTION(DictDelC, int (*dict_delete)(struct redis_dict *dict, void *key, size_t size, void *old));
+FUNCTION(DictIteratorStartC,
+	 struct redis_dict_iterator *(*dict_iterate)(struct redis_dict *dict, const char *from,
+						     void *key, size_t size));
+FUNCTION(DictNextC,
+	 void *(*dict_next)(struct redis_dict_iterator *iterator, size_t *size, void **value));
+FUNCTION(DictIteratorStop, void (*dict_iterate_end)(struct redis_dict_iterator *iterator));
 
 FUNCTION(ScanCursorCreate, struct redis_cursor *(*create_cursor)(void));
 FUNCTION(ScanCursorDestroy, void (*free_cursor)(struct redis_cursor *cursor));

@@ -18,6 +18,7 @@
 #include "../migrate/export.h"
 #include "../server/call.h"
 #include "../server/host.h"
+#include "../server/timer.h"
 #include "away.h"
 #include "guard.h"
 #include "incoming.h"
@@ -247,7 +248,7 @@ static void step(struct redis_ctx *ctx, void *user)
 	if (away_overdue())
 		read_again();
 	if (state.busy)
-		call_later(&state.timer, more ? 0 : STEP_MS, step);
+		timer_restart(&state.timer, more ? 0 : STEP_MS, step);
 }
 
 void away_too_long(void)
@@ -259,7 +260,7 @@ void away_too_long(void)
 	log_pause();
 	redis.log(call_ctx, "notice", "paxos: cannot continue from slot %llu: fetching a snapshot",
 		  (unsigned long long)run.slot + 1);
-	call_later(&state.timer, 0, step);
+	timer_restart(&state.timer, 0, step);
 }
 
 static void abandon_writes(struct redis_ctx *ctx, void *user)
@@ -277,7 +278,7 @@ void away_replace(const char *why, uint64_t slot, const char *trusted)
 	redis.free_reply(call_plain(call_ctx, "CLIENT", "Eccc", "KILL", "TYPE", "replica"));
 	export_abort_all("this host's data is being replaced");
 	/* The current entry may still refer to some of them. */
-	redis.create_timer(call_ctx, 0, abandon_writes, NULL);
+	timer_start(0, abandon_writes, NULL);
 	away_too_long();
 }
 
@@ -289,7 +290,7 @@ static void on_message(uint16_t node, const void *data, size_t size)
 		return;
 	offer_take(node, &message);
 	if (incoming_take(node, &message))
-		call_later(&state.timer, 0, step);
+		timer_restart(&state.timer, 0, step);
 }
 
 /* The previous snapshot may be among these files, so they stay until Redis has loaded its own. */
@@ -301,7 +302,7 @@ static void clean_up(struct redis_ctx *ctx, void *user)
 
 void away_open(void)
 {
-	redis.create_timer(call_ctx, 0, clean_up, NULL);
+	timer_start(0, clean_up, NULL);
 	invalid_open();
 	loadable_open();
 	peers_listen(TRANSFER_MAGIC, on_message);

@@ -16,6 +16,7 @@
 #include "../log/run.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/timer.h"
 #include "away.h"
 #include "claim.h"
 #include "guard.h"
@@ -180,7 +181,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 {
 	guard.timer = 0;
 	guard_check();
-	call_later(&guard.timer, !guard.attached && !guard_overdue() ? QUICK_MS : SLOW_MS, tick);
+	timer_restart(&guard.timer, !guard.attached && !guard_overdue() ? QUICK_MS : SLOW_MS, tick);
 }
 
 void guard_suspend(void)
@@ -193,11 +194,11 @@ void guard_suspend(void)
 	claim_forget();
 	offer_withdraw();
 	read_again();
-	call_later(&guard.timer, 0, tick);
+	timer_restart(&guard.timer, 0, tick);
 }
 
 void guard_open(void)
 {
 	away_open();
-	call_later(&guard.timer, 0, tick);
+	timer_restart(&guard.timer, 0, tick);
 }

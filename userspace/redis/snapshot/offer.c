@@ -15,6 +15,7 @@
 #include "../../lib/snapshot/sender.h"
 #include "../log/run.h"
 #include "../server/call.h"
+#include "../server/timer.h"
 #include "away.h"
 #include "guard.h"
 #include "offer.h"
@@ -186,7 +187,7 @@ static void step(struct redis_ctx *ctx, void *user)
 	offer.scheduled = (offer_serving() || now_us() < offer.wanted_us) && !log_check() &&
 			  !log_status(&status) && may_offer();
 	if (offer.scheduled) {
-		redis.create_timer(ctx, maintain(ctx, &status) ? 0 : STEP_MS, step, user);
+		timer_start(maintain(ctx, &status) ? 0 : STEP_MS, step, user);
 		return;
 	}
 	offer_withdraw();
@@ -211,5 +212,5 @@ void offer_take(uint16_t node, const struct transfer_message *request)
 	if (offer.scheduled || now_us() >= offer.wanted_us)
 		return;
 	offer.scheduled = true;
-	redis.create_timer(call_ctx, 0, step, NULL);
+	timer_start(0, step, NULL);
 }

@@ -18,6 +18,7 @@
 #include "../clients/command.h"
 #include "../log/log.h"
 #include "../log/run.h"
+#include "../server/timer.h"
 #include "claim.h"
 #include "guard.h"
 #include "saving.h"
@@ -168,7 +169,7 @@ static void look(struct redis_ctx *ctx, void *user)
 		if (!away())
 			make_room(ctx, &status);
 	}
-	redis.create_timer(ctx, LOOK_MS, look, NULL);
+	timer_start(LOOK_MS, look, NULL);
 }
 
 static void set_points(const char *points, size_t size)
@@ -201,5 +202,5 @@ void saving_open(void)
 {
 	command_adapt("flushall", redirect_flushall);
 	command_add("paxos.flushall", -1, flush_unsaved, "write", 0);
-	redis.create_timer(call_ctx, LOOK_MS, look, NULL);
+	timer_start(LOOK_MS, look, NULL);
 }
