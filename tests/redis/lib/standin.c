@@ -443,10 +443,16 @@ int link_status(struct link *link, struct ipc_status *status)
 	status->delivered = status->chosen + number_in(link, "undelivered");
 	for (unsigned int host = 1; host <= status->voters; host++) {
 		struct ipc_peer *peer = &status->peer[status->peers];
+		char claim[16];
 
 		if (host == link->node)
 			continue;
+		snprintf(claim, sizeof(claim), "claim%u", host);
 		peer->node = host;
+		peer->never_lead = host == number_in(link, "tie-breaker");
+		peer->reports = peer->never_lead;
+		peer->claims = peer->reports && exists(link, claim);
+		strcpy(peer->claim[0].name, CLAIM_NAME);
 		peer->chosen = exists(link, "stalled") ? status->delivered + 1 : 0;
 		peer->health = is_cut(link, link->node) || is_cut(link, host) ?
 			       PAXOS_HEALTH_UNREACHABLE : PAXOS_HEALTH_OK;

@@ -24,10 +24,11 @@ enum operation {
 
 	/* Besides: where it comes from memory is short, so scripts may not add to the data. */
 	OPERATION_FULL = 1 << 8,
-	/* The version of its execution rules: see rules.c.  Rules 3 have both flags. */
+	/* The version of its execution rules: see rules.c.  Each also has the earlier flags. */
 	OPERATION_RULES_2 = 1 << 9,
 	OPERATION_RULES_3 = 1 << 10,
-	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3,
+	OPERATION_RULES_4 = 1 << 11,
+	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4,
 	/* It ends with a profile: see profile.h. */
 	OPERATION_PROFILE = 1 << 15,
 };

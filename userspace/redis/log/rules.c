@@ -4,13 +4,17 @@
  *
  * The flags of an operation name the rules by which it is executed, for ever.  Rules 1 are those of
  * module 0.1.0, and rules 2 those of 0.2.0.  Rules 3 check watched keys and expiry entries against
- * the exact history in changes.c.  A module stops at a flag that it does not know instead of
- * diverging, so hosts set a flag only once the group is finalized to that version.
+ * the exact history in changes.c, and are those of 0.3.0.  README.md lists what rules 4 change.
+ * A module stops at a flag that it does not know instead of diverging, so hosts set a flag only
+ * once the group is finalized to that version.
  *
- * A new group is finalized to the newest version that all members support, as soon as all have
- * been heard from.  Every other step ends the possibility of a rollback, so the administrator takes
- * it.
+ * A new group is finalized to the newest version that all servers support, as soon as every member
+ * but a tie-breaker has been heard from.  Every other step ends the possibility of a rollback, so
+ * the administrator takes it.
  */
+#include <string.h>
+
+#include "../../lib/health.h"
 #include "../clients/command.h"
 #include "../clients/request.h"
 #include "../server/call.h"
@@ -68,7 +72,8 @@ bool rules_finalized(void)
 
 static uint32_t flags_of(unsigned int version)
 {
-	return (version >= 2 ? OPERATION_RULES_2 : 0) | (version >= 3 ? OPERATION_RULES_3 : 0);
+	return (version >= 2 ? OPERATION_RULES_2 : 0) | (version >= 3 ? OPERATION_RULES_3 : 0) |
+	       (version >= 4 ? OPERATION_RULES_4 : 0);
 }
 
 uint32_t rules_flags(void)
@@ -99,7 +104,8 @@ void rules_note_origin(uint64_t origin)
 void rules_note_operation(uint32_t operation)
 {
 	run.operations++;
-	run.rules = operation & OPERATION_RULES_3 ? 3 : operation & OPERATION_RULES_2 ? 2 : 1;
+	run.rules = operation & OPERATION_RULES_4 ? 4 : operation & OPERATION_RULES_3 ? 3 :
+		    operation & OPERATION_RULES_2 ? 2 : 1;
 	if (run.rules >= 2)
 		finalize(run.rules);
 }
@@ -119,6 +125,16 @@ static struct member *member_of(uint16_t node)
 	return oldest;
 }
 
+/* A member that never leads, and whose node knows of no Redis server. */
+static bool is_tie_breaker(const struct ipc_peer *peer)
+{
+	for (unsigned int i = 0; i < peer->claims + peer->unclaimed; i++)
+		if (!strcmp(peer->claim[i].name, LOG_CLAIM_NAME) &&
+		    (i < peer->claims || peer->claim[i].reported))
+			return false;
+	return peer->never_lead && peer->reports && peer_is_up(peer);
+}
+
 static struct census take_census(const struct ipc_status *status)
 {
 	struct census census = { .newest = RULES_NEWEST };
@@ -128,7 +144,8 @@ static struct census take_census(const struct ipc_status *status)
 
 		if (member->node != status->peer[i].node ||
 		    clock_steady_ms() - member->heard_ms > HEARD_MS) {
-			census.silent = census.silent ?: status->peer[i].node;
+			if (!census.silent && !is_tie_breaker(&status->peer[i]))
+				census.silent = status->peer[i].node;
 			continue;
 		}
 		census.old |= member->stage == STAGE_OLD;
@@ -204,7 +221,7 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 
 	if (argc - force > 2 || (argc - force == 2 && redis.to_integer(argv[1], &version)) ||
 	    version < 2 || version > RULES_NEWEST)
-		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3] [FORCE]");
+		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3|4] [FORCE]");
 	if (why)
 		return answer_errorf(ctx, "TRYAGAIN nothing was changed: %s", why);
 	if (argc - force == 2 && version < rules.version)
