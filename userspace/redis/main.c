@@ -24,6 +24,7 @@
 #include "commands/debug.h"
 #include "commands/digest.h"
 #include "clients/filter.h"
+#include "clients/input.h"
 #include "divergence/check.h"
 #include "failover/health.h"
 #include "failover/sentinel.h"
@@ -135,6 +136,9 @@ static const char *conflict(struct redis_ctx *ctx)
 
 	if (!*snapshot_file())
 		return "CONFIG must not be renamed: restrict it with an ACL instead";
+	if (!snapshot_can_load())
+		return "DEBUG must not be renamed, because it loads the snapshots of other hosts: "
+		       "set enable-debug-command no instead";
 	if (flags & REDIS_CTX_AOF)
 		return "appendonly must be no: the log replaces the append-only file";
 	if (flags & REDIS_CTX_SLAVE)
@@ -144,7 +148,7 @@ static const char *conflict(struct redis_ctx *ctx)
 	if (is_in_use(flags))
 		return "this server has data, blocked clients or a running transaction: "
 		       "load the module at startup, and import the data";
-	return NULL;
+	return input_refuses_threads(call_number("io-threads"));
 }
 
 /* In the first turn of the event loop: then the snapshot is loaded. */

@@ -43,7 +43,7 @@ static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int a
 {
 	struct answer *answer = redis.blocked_data(ctx);
 
-	input_resume(ctx);
+	input_resume(redis.client_id(ctx));
 	if (!answer)
 		return redis.answer_reply(ctx, reply_ok);
 	if (answer->kind == ANSWER_ERROR || answer->kind == ANSWER_NULL_ARRAY)

@@ -10,12 +10,12 @@
  * have sent more.
  */
 #include <stdlib.h>
-#include <string.h>
 #include <sys/epoll.h>
 
 #include "../server/call.h"
 #include "../server/connections.h"
 #include "../server/host.h"
+#include "../server/version.h"
 #include "input.h"
 #include "session.h"
 
@@ -25,38 +25,25 @@ static struct {
 	int epoll;			/* -1 if input cannot be suspended */
 	struct epoll_event *events;
 	unsigned int capacity, polled, suspended;
-	bool enabled;
 } inputs = { .epoll = -1 };
 
-static void check_threads(void)
+/* Valkey 9 stops answering a pipeline after it has read more of it from a blocked client. */
+const char *input_refuses_threads(long long threads)
 {
-	char threads[16];
-
-	call_setting("io-threads", threads, sizeof(threads));
-	inputs.enabled = inputs.epoll >= 0 && !strcmp(threads, "1");
-	if (!inputs.enabled)
-		redis.log(call_ctx, "warning",
-			  "paxos: long pipelines are slow with I/O threads or this server version: send them to the pipeline port (see paxos-redis(7))");
-}
-
-/* Valkey 9 can start I/O threads at run time. */
-static void on_config(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
-{
-	const struct redis_config_change *change = data;
-
-	for (uint32_t i = 0; i < change->count; i++)
-		if (!strcasecmp(change->names[i], "io-threads"))
-			check_threads();
+	if (!redis.valkey || redis.server_version() < VERSION(9, 0, 0) || threads == 1)
+		return NULL;
+	return "io-threads must be 1 in Valkey 9: pipelines would hang";
 }
 
 void input_open(void)
 {
 	inputs.protect = redis_find_internal("protectClient");
 	inputs.unprotect = redis_find_internal("unprotectClient");
-	if (inputs.protect && inputs.unprotect)
+	if (inputs.protect && inputs.unprotect && call_number("io-threads") == 1)
 		inputs.epoll = epoll_create1(EPOLL_CLOEXEC);
-	check_threads();
-	redis.subscribe_event(call_ctx, (struct redis_event){ REDIS_EVENT_CONFIG, 1 }, on_config);
+	if (inputs.epoll < 0)
+		redis.log(call_ctx, "warning",
+			  "paxos: long pipelines are slow with I/O threads or this server version: send them to the pipeline port (see paxos-redis(7))");
 }
 
 static void take_socket(const struct connection *connection, void *input)
@@ -91,7 +78,7 @@ void input_suspend(struct redis_ctx *ctx)
 {
 	struct input *input;
 
-	if (!inputs.enabled)
+	if (inputs.epoll < 0)
 		return;
 	input = &session_make(ctx)->input;
 	if (!input->client)
@@ -99,22 +86,19 @@ void input_suspend(struct redis_ctx *ctx)
 	set_suspended(input, input->fd >= 0);
 }
 
-static void resume(struct session *session)
+void input_resume(uint64_t id)
 {
+	struct session *session = session_of(id);
+
 	if (!session || !session->input.suspended)
 		return;
 	set_suspended(&session->input, false);
 	inputs.unprotect(session->input.client);
 }
 
-void input_resume(struct redis_ctx *ctx)
-{
-	resume(session_find(ctx));
-}
-
 void input_disconnect(uint64_t id)
 {
-	resume(session_of(id));
+	input_resume(id);
 	redis.close_client(NULL, id);
 }
 
@@ -122,7 +106,7 @@ void input_after_poll(void)
 {
 	int count = 0;
 
-	if (inputs.suspended && inputs.enabled)
+	if (inputs.suspended)
 		count = epoll_wait(inputs.epoll, inputs.events, inputs.polled, 0);
 	for (int i = 0; i < count; i++) {
 		struct input *input = inputs.events[i].data.ptr;

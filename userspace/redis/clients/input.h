@@ -12,10 +12,12 @@ struct input {
 	bool suspended;
 };
 
+/* NULL, or why this server must not have this value of io-threads. */
+const char *input_refuses_threads(long long threads);
 void input_open(void);
 void input_suspend(struct redis_ctx *ctx);
 /* Does nothing if the input is not suspended. */
-void input_resume(struct redis_ctx *ctx);
+void input_resume(uint64_t id);
 /* Closes a connection now, although the server would postpone that while it is suspended. */
 void input_disconnect(uint64_t id);
 /* The server has polled its sockets, and is about to read them. */

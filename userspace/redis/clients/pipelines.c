@@ -16,6 +16,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -460,7 +461,12 @@ static void unshare_descriptors(void)
 static void *work(void *user)
 {
 	struct epoll_event events[EVENTS];
+	sigset_t signals;
 
+	/* The server's signal handlers use descriptors that this thread's table lacks. */
+	sigfillset(&signals);
+	sigdelset(&signals, SIGSEGV);
+	pthread_sigmask(SIG_BLOCK, &signals, NULL);
 	unshare_descriptors();
 	proxy.spare = -1;
 	proxy.epoll = epoll_create1(EPOLL_CLOEXEC);

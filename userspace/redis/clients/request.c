@@ -7,7 +7,6 @@
 #include "../server/caller.h"
 #include "command.h"
 #include "denial.h"
-#include "input.h"
 #include "../log/entry.h"
 #include "../log/log.h"
 #include "memory.h"
@@ -94,9 +93,6 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	}
 	if (command->waits_for && argc > 2)
 		waiting_begin(client, command, argv, argc, &operation);
-	/* It may wait for ever, so the server must notice if it disconnects. */
-	if (client->waiter)
-		input_resume(ctx);
 	write_add(client, &operation);
 	turn_has_work();
 	return REDIS_OK;

@@ -18,6 +18,7 @@
 #include "queues.h"
 #include "../log/turn.h"
 #include "../server/timer.h"
+#include "input.h"
 #include "waiting.h"
 
 #define FOREVER_MS 1000000000000000ll	/* Redis's timers overflow not far above this */
@@ -252,6 +253,8 @@ bool waiting_on(struct client *client, struct redis_reply *reply)
 	}
 	redis.free_reply(reply);
 	waiter->again = true;
+	/* It may wait for ever, so the server must notice if it disconnects. */
+	input_resume(client->id);
 	if (waiter->ends)
 		finish(waiter, waiter->ends);
 	else

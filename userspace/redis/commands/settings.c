@@ -12,6 +12,7 @@
 #include "../server/host.h"
 #include "../server/call.h"
 #include "../clients/command.h"
+#include "../clients/input.h"
 #include "../clients/memory.h"
 #include "../clients/request.h"
 #include "settings.h"
@@ -87,7 +88,7 @@ static bool is_fixed(const struct redis_string *name, const struct redis_string 
 		if (is_word(name, fixed[i].name))
 			return !is_word(value, fixed[i].only);
 	}
-	return false;
+	return is_word(name, "io-threads") && input_refuses_threads(atoll(redis.text(value, NULL)));
 }
 
 static bool is_pinned(const struct redis_string *name)

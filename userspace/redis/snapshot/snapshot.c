@@ -286,6 +286,14 @@ bool snapshot_rescue(void)
 	return kept && sync_path(".");
 }
 
+bool snapshot_can_load(void)
+{
+	struct redis_reply *reply = call_plain(call_ctx, "DEBUG", "c", "HELP");
+
+	call_free(reply);
+	return reply;
+}
+
 void snapshot_load(void)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "DEBUG", "Ecc", "RELOAD", "NOSAVE");
