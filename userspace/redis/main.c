@@ -101,7 +101,10 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 			if (!options->offer_pipelines && !is_word(argv[i + 1], "normal"))
 				return false;
 		} else if (is_word(argv[i], "skip-script")) {
-			if (!stuck_skip(redis.text(argv[i + 1], NULL)))
+			if (!stuck_skip(STUCK_SCRIPT, redis.text(argv[i + 1], NULL)))
+				return false;
+		} else if (is_word(argv[i], "skip-entry")) {
+			if (!stuck_skip(STUCK_OPERATION, redis.text(argv[i + 1], NULL)))
 				return false;
 		} else if (redis.to_integer(argv[i + 1], &number) || number < 0) {
 			return false;

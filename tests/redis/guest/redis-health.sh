@@ -57,5 +57,33 @@ begin_redis "a small tie-breaker"
 ok "one of two servers is down" one_server_and_a_tie_breaker
 ok "a saturating load has no write refused" refuses_no_write
 ok "a deleted snapshot is saved again" deleted_snapshot_returns
+
+# One operation, DEBUG SEGFAULT, in the format of log/entry.h.
+propose_crash() {
+	printf '%b' 'PXR1\1\0\0\0' '\1\0\0\0\0\0\0\0' '\1\0\0\0\0\0\0\0' '\0\0\0\0\0\0\0\0' \
+		'\1\0\0\0\0\0\0\0' '\045\0\0\0' '\1\0\0\0\0\0\0\0' '\0\0\0\0\2\0\0\0' \
+		'\5\0\0\0DEBUG' '\010\0\0\0SEGFAULT' | px 1 propose kv
+}
+
+both_crash() { comes_true 30 is_gone "$(pid_of 1)" && comes_true 30 is_gone "$(pid_of 2)"; }
+advised_skip() { px 3 status kv | grep -o 'skip-entry [0-9]*\.1' | sort -u | grep .; }
+crashed_again() { [ "$(grep -c 'crashed by signal' "/tmp/redis$1/log")" = 2 ]; } # node
+
+crash_is_named() {
+	propose_crash && both_crash && launch 1 && launch 2 && comes_true 30 crashed_again 1 &&
+		comes_true 30 crashed_again 2 && both_crash && comes_true 30 advised_skip
+}
+
+advice_revives_the_group() {
+	local redis_arguments
+	redis_arguments=$(advised_skip) && serve 1 && serve 2 && comes_true 20 is 1 rc 2 get a && writes 1
+}
+
+begin_redis "two servers and a tie-breaker"
+ok "the new group gets the current rules" eval 'format_group && start_node 1 3 && start_node 2 3 &&
+	options="--leader never" start_node 3 3 && is_well 3 && serve 1 && serve 2 &&
+	comes_true 20 is 4 about 1 rules_version && writes 1'
+ok "status names an entry that crashes both servers" crash_is_named
+ok "its advice revives them" advice_revives_the_group
 begin_redis "cleanup"
 rm -f /tmp/large.img

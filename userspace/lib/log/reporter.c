@@ -16,6 +16,7 @@
 
 #define REPORT_US ((IPC_REPORT_MS - SESSION_TICK_MS) * 1000)
 #define WATCH_US (2 * REPORT_US)	/* a crash was at most one period after the last report */
+#define UNFINISHED "has not finished " REPORTER_APPLYING
 #define EARLIER "earlier, "		/* so that the new process does not count as failed */
 
 static const struct ipc_claim *find_report(const struct ipc_claim *claims, unsigned int count,
@@ -49,6 +50,13 @@ uint64_t reporter_slot(const char *error)
 	const char *phrase = strstr(error, REPORTER_APPLYING);
 
 	return phrase ? strtoull(phrase + strlen(REPORTER_APPLYING), NULL, 10) : 0;
+}
+
+uint32_t reporter_unfinished_value(const char *error)
+{
+	const char *dot = reporter_says(error, UNFINISHED) ? strchr(error, '.') : NULL;
+
+	return dot ? strtoul(dot + 1, NULL, 10) : 0;
 }
 
 void reporter_open(struct reporter *reporter, struct session *session,
@@ -93,7 +101,7 @@ void reporter_update(struct reporter *reporter, struct ipc_report *report, uint6
 	transmit(reporter, now);
 }
 
-void reporter_applying(struct reporter *reporter, uint64_t slot)
+void reporter_applying(struct reporter *reporter, uint64_t slot, uint32_t value)
 {
 	struct ipc_report *sent = &reporter->sent;
 	uint64_t now;
@@ -105,11 +113,13 @@ void reporter_applying(struct reporter *reporter, uint64_t slot)
 	sent->applied = slot - 1;
 	sent->ready = false;
 	sent->error[0] = '\0';
-	if (now < reporter->watch_us)
-		snprintf(sent->error, sizeof(sent->error),
-			 "has not finished " REPORTER_APPLYING "%" PRIu64, slot);
-	else
+	if (now >= reporter->watch_us)
 		reporter->suspect = 0;
+	else if (value)
+		snprintf(sent->error, sizeof(sent->error), UNFINISHED "%" PRIu64 ".%" PRIu32, slot,
+			 value);
+	else
+		snprintf(sent->error, sizeof(sent->error), UNFINISHED "%" PRIu64, slot);
 	transmit(reporter, now);
 }
 

@@ -34,8 +34,11 @@ void reporter_open(struct reporter *reporter, struct session *session,
 		   const struct ipc_status *status, const char *name);
 /* Sends @report if it is due, or if more than its applied slot has changed. */
 void reporter_update(struct reporter *reporter, struct ipc_report *report, uint64_t now);
-/* Call it before each slot, so that the report names a slot that crashes the program. */
-void reporter_applying(struct reporter *reporter, uint64_t slot);
+/*
+ * Call it before each slot, so that the report names a slot that crashes the program.  A program
+ * that can skip a single @value calls it for each of those too, counting from 1; otherwise it is 0.
+ */
+void reporter_applying(struct reporter *reporter, uint64_t slot, uint32_t value);
 /* Call it between values, so that a program with much to apply keeps reporting. */
 void reporter_advance(struct reporter *reporter, uint64_t applied);
 /* Sends the last report. */
@@ -43,6 +46,8 @@ void reporter_close(struct reporter *reporter, uint64_t applied, const char *why
 
 /* The slot that a program was applying when it reported @error, or 0. */
 uint64_t reporter_slot(const char *error);
+/* The value of that slot which the program had begun but not finished, or 0. */
+uint32_t reporter_unfinished_value(const char *error);
 /* The last report of the program @name on @peer, or NULL. */
 const struct ipc_claim *reporter_find(const struct ipc_peer *peer, const char *name);
 /* The same, but only if the peer is up, and its program is running and has not failed. */

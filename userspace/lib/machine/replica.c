@@ -68,7 +68,7 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 
 	if (slot <= replica->applied)
 		return 0;
-	reporter_applying(&paxos->reporter, slot);
+	reporter_applying(&paxos->reporter, slot, 0);
 	error = batch_open(&batch, &paxos->outbox, &replica->parts, slot, value, size);
 	if (error) {
 		machine_fail(paxos, error, "cannot apply slot %" PRIu64 ": %s", slot,

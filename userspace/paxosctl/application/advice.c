@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../../lib/log/reporter.h"
 #include "../status/why.h"
 #include "advice.h"
 #include "application.h"
@@ -18,12 +19,37 @@ static bool needs_snapshot(const struct application *app)
 	return false;
 }
 
+/* An entry may be skipped only if no host has applied it, and so none has acknowledged it. */
+static void advise_entry(json_t *list, const struct application *app, const struct replica *failed)
+{
+	const char *error = failed->claim->report.error;
+	uint32_t value = reporter_unfinished_value(error);
+	uint64_t slot = reporter_slot(error);
+
+	for (const struct replica *replica = app->replica; replica->node; replica++) {
+		if (!replica->claim ||
+		    (replica->claim->report.applied < slot && replica->claim->slot < slot))
+			continue;
+		say(list, "Redis on node %u has stopped in entry %" PRIu64 ".%" PRIu32
+		    ", but node %u is past it: give it the same server, memory and skip-entry arguments as that host, and start it",
+		    failed->node, slot, value, replica->node);
+		return;
+	}
+	say(list, "Redis on node %u has stopped in entry %" PRIu64 ".%" PRIu32
+	    ": only if every server crashes there at each start, add the module argument \"skip-entry %"
+	    PRIu64 ".%" PRIu32 "\" on all hosts, and start the servers",
+	    failed->node, slot, value, slot, value);
+}
+
 static void advise_replica(json_t *list, const struct ipc_status *status,
 			   const struct application *app, const struct replica *replica)
 {
 	const char *error = replica_error(replica);
 
-	if (replica->condition == CONDITION_FAILED && !replica->claim->running_known)
+	if (replica->condition == CONDITION_FAILED && !strcmp(app->name, "redis") &&
+	    reporter_unfinished_value(replica->claim->report.error))
+		advise_entry(list, app, replica);
+	else if (replica->condition == CONDITION_FAILED && !replica->claim->running_known)
 		say(list, "application '%s' on node %u has failed or is busy (%s): only if its process has exited, correct the cause and start it, but keep its directory",
 		    app->name, replica->node, error ?: "see its log");
 	else if (replica->condition == CONDITION_FAILED)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A script of the log cannot be killed on one host, and the module API cannot undo its writes.
- * SCRIPT KILL therefore reports the script's position, and the administrator restarts every server
- * with an argument that makes it skip that position when it replays the log.
+ * An entry cannot be withdrawn from the log, a script cannot be killed on one host, and the module
+ * API cannot undo writes.  A server therefore reports the position at which it is stuck, and the
+ * administrator restarts every server with an argument that makes it skip that position.
  */
 #include <stdio.h>
 #include <string.h>
@@ -16,48 +16,62 @@
 #define SKIPS_MAX 64
 
 struct position {
+	enum stuck_unit unit;
 	unsigned long long slot;
-	unsigned int script;	/* counted from 1 in each slot */
+	unsigned int number;	/* counted from 1 in each slot */
 };
 
 static struct {
-	struct position current;
+	struct position script;	/* the current one */
 	struct position skip[SKIPS_MAX];
 	unsigned int skips;
 } stuck;
 
-bool stuck_skip(const char *text)
+bool stuck_skip(enum stuck_unit unit, const char *text)
 {
-	struct position position;
+	struct position position = { .unit = unit };
 	char rest;
 
 	if (stuck.skips == SKIPS_MAX || text[strspn(text, "0123456789.")] ||
-	    sscanf(text, "%llu.%u%c", &position.slot, &position.script, &rest) != 2)
+	    sscanf(text, "%llu.%u%c", &position.slot, &position.number, &rest) != 2)
 		return false;
 	stuck.skip[stuck.skips++] = position;
 	return true;
 }
 
+static uint32_t next_skip(enum stuck_unit unit, uint32_t number)
+{
+	uint32_t next = UINT32_MAX;
+
+	for (const struct position *skip = stuck.skip; skip < stuck.skip + stuck.skips; skip++)
+		if (skip->unit == unit && skip->slot == run.slot && skip->number >= number &&
+		    skip->number < next)
+			next = skip->number;
+	return next;
+}
+
+uint32_t stuck_next_operation(uint32_t number)
+{
+	return next_skip(STUCK_OPERATION, number);
+}
+
 void stuck_note(struct redis_filter *filter)
 {
-	if (stuck.current.slot != run.slot)
-		stuck.current = (struct position){ .slot = run.slot };
-	stuck.current.script++;
-	for (unsigned int i = 0; i < stuck.skips; i++) {
-		if (stuck.skip[i].slot != run.slot || stuck.skip[i].script != stuck.current.script)
-			continue;
-		redis.log(call_ctx, "warning", "paxos: skipped script %llu.%u as configured",
-			  stuck.current.slot, stuck.current.script);
-		review_refuse(filter, "ERR paxos: the administrator skipped this script");
+	if (stuck.script.slot != run.slot)
+		stuck.script = (struct position){ .slot = run.slot };
+	stuck.script.number++;
+	if (next_skip(STUCK_SCRIPT, stuck.script.number) != stuck.script.number)
 		return;
-	}
+	redis.log(call_ctx, "warning", "paxos: skipped script %llu.%u as configured",
+		  stuck.script.slot, stuck.script.number);
+	review_refuse(filter, "ERR paxos: the administrator skipped this script");
 }
 
 static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	return answer_errorf(ctx,
 			     "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
-			     stuck.current.slot, stuck.current.script);
+			     stuck.script.slot, stuck.script.number);
 }
 
 /* SCRIPT KILL or FUNCTION KILL during a script.  A read-only script runs here alone. */

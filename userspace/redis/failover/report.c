@@ -28,9 +28,9 @@ void report_update(void)
 	reporter_update(&reporter, &report, now_us());
 }
 
-void report_applying(uint64_t slot)
+void report_applying(uint64_t slot, uint32_t operation)
 {
-	reporter_applying(&reporter, slot);
+	reporter_applying(&reporter, slot, operation);
 }
 
 void report_fatal(uint64_t applied, const char *why)

@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "../../lib/log/batch.h"
 #include "../../lib/log/reporter.h"
@@ -32,6 +33,7 @@
 #include "../snapshot/source.h"
 #include "../clients/transaction.h"
 #include "../clients/waiting.h"
+#include "../commands/stuck.h"
 
 struct run run;
 
@@ -116,20 +118,33 @@ static void run_operation(struct client *client, struct reader *reader)
 	run_stop("requires a newer module or server: upgrade this host");
 }
 
+static void skip_operation(struct client *client, uint32_t number)
+{
+	redis.log(call_ctx, "warning", "paxos: skipped entry %llu.%u as configured",
+		  (unsigned long long)run.slot, number);
+	client_refuse(client, "ERR paxos: the administrator skipped this command");
+}
+
 static void run_batch(struct batch *batch)
 {
 	for (uint32_t i = 0; i < batch->count;) {
+		uint32_t skipped = stuck_next_operation(i + 1) - 1, sets;
 		struct reader operation = { 0 };
-		uint32_t sets = sets_run(&batch->values, batch->count - i, false);
 
+		report_applying(run.slot, i + 1);
+		sets = sets_run(&batch->values, MIN(skipped, batch->count) - i, false);
 		for (uint32_t end = i + sets; i < end; i++)
 			client_answer_ok(batch_request(batch, i));
 		if (sets)
 			continue;
 		operation.at = (const unsigned char *)read_block(&batch->values, &operation.left);
-		run_operation(batch_request(batch, i++), &operation);
+		if (i == skipped)
+			skip_operation(batch_request(batch, i), i + 1);
+		else
+			run_operation(batch_request(batch, i), &operation);
 		order_end();
 		profile_end();
+		i++;
 	}
 }
 
@@ -139,7 +154,7 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 	bool ours = entry_is_ours(value, size, &head);
 	struct batch batch;
 
-	report_applying(slot);
+	report_applying(slot, 0);
 	run.slot = slot;
 	run.applying = true;
 	run.entries++;
