@@ -12,6 +12,7 @@
 #include "../server/call.h"
 #include "client.h"
 #include "input.h"
+#include "memory.h"
 #include "transaction.h"
 #include "waiting.h"
 
@@ -37,6 +38,7 @@ void client_open(void)
 {
 	reply_ok = call_plain(call_ctx, "SELECT", "c", "0");
 	input_open();
+	memory_open();
 }
 
 static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -59,8 +61,12 @@ static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int a
 	case ANSWER_REPLY:
 		break;
 	}
-	for (unsigned int i = 0; i < answer->count; i++)
+	for (unsigned int i = 0; i < answer->count; i++) {
 		redis.answer_reply(ctx, answer->replies[i] ?: reply_ok);
+		/* The server has its own copy now. */
+		call_free(answer->replies[i]);
+		answer->replies[i] = NULL;
+	}
 	return REDIS_OK;
 }
 

@@ -14,7 +14,7 @@ struct client {
 	int database;
 	bool resp3;
 	struct waiter *waiter;	/* of waiting.c, if its command may wait */
-	struct exec *exec;	/* of transaction.c, if it may have to be sent again */
+	struct exec *exec;	/* of transaction.c, for EXEC or a batch */
 	/* For the module's own operations: is called instead, and nothing is freed. */
 	void (*ended)(const char *error);
 };

@@ -75,6 +75,8 @@ bool command_fits(const struct command *command, int words)
 
 bool command_may_grow(const struct command *command, const struct redis_string *first)
 {
+	if (!strcmp(command->name, "xgroup"))
+		return first && (is_word(first, "create") || is_word(first, "createconsumer"));
 	if (strcmp(command->name, "function"))
 		return command->grows;
 	return first && (is_word(first, "load") || is_word(first, "restore"));

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "command.h"
+
 #define MEMORY_SHORT "OOM command not allowed when used memory > 'maxmemory'."
 
 /*
@@ -15,5 +17,15 @@
 void memory_limit(uint64_t bytes);
 uint64_t memory_limited_to(void);
 bool memory_is_short(void);
+/*
+ * May the command join a batch, whose earlier commands can add *@growth bytes beyond their own
+ * size?  Adds this one's share.  If not, it must be sent alone, and the memory measured before it.
+ */
+bool memory_admits(const struct command *command, struct redis_string **argv, int argc,
+		   uint64_t *growth);
+
+void memory_open(void);
+/* The hard limit of client-output-buffer-limit for normal clients, or 0.  For any thread. */
+uint64_t memory_output_limit(void);
 
 #endif

@@ -8,7 +8,7 @@
  * the two sides just talk to each other.
  *
  * The thread uses nothing of Redis and nothing of the module but the table of commands, which does
- * not change any more.
+ * not change any more, and the output limit.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -36,10 +36,12 @@
 #include "../log/read.h"
 #include "../log/sets.h"
 #include "listeners.h"
+#include "memory.h"
 #include "pipelines.h"
 #include "request.h"
 #include "resp.h"
 #include "session.h"
+#include "transaction.h"
 
 #define JOINED_MAX 1000		/* commands */
 #define JOINED_BYTES (512u << 10)	/* of them: below the least client-query-buffer-limit */
@@ -286,6 +288,16 @@ static bool is_throttled(const struct side *side)
 		left_in(&side->in) - link->sent > BACKLOG_BYTES);
 }
 
+/* The server cannot apply its limit to replies that this thread has already read. */
+static uint64_t backlog_limit(const struct side *side)
+{
+	uint64_t limit = memory_output_limit();
+
+	if (side != &side->link->client || side->link->streaming || !limit)
+		return WAITING_BYTES;
+	return limit < WAITING_BYTES ? limit : WAITING_BYTES;
+}
+
 static void flush(struct side *side)
 {
 	size_t left = left_in(&side->out);
@@ -296,7 +308,7 @@ static void flush(struct side *side)
 		size = left;
 	if (size > 0)
 		drop(&side->out, size);
-	if (left_in(&side->out) > WAITING_BYTES)
+	if (left_in(&side->out) > backlog_limit(side))
 		side->link->gone = true;
 }
 
@@ -504,62 +516,65 @@ static void *work(void *user)
 	return NULL;
 }
 
-/* Consumes one command, and clears *@only_reads unless it is a read. */
-static bool may_join(struct redis_ctx *ctx, struct reader *reader, bool *only_reads)
+/* Consumes one command.  NULL if it must be sent alone. */
+static const struct command *joining(struct redis_ctx *ctx, struct reader *reader,
+				     uint64_t *growth)
 {
+	const struct command *known = NULL;
 	struct entry_command command;
-	bool may;
 
 	if (!entry_read_command(reader, &command))
-		return false;
-	may = request_may_join(ctx, command.argv, command.argc);
-	*only_reads &= may && command_find(command.argv[0])->class == COMMAND_READ;
+		return NULL;
+	if (request_may_join(ctx, command.argv, command.argc, growth))
+		known = command_find(command.argv[0]);
 	entry_free_command(&command);
-	return may;
+	return known;
 }
 
-/* PAXOS.PIPE commands, encoded as in the log: one entry, whose answers are an array. */
+static bool take_batch(struct redis_ctx *ctx, struct reader *reader, struct queued *queued)
+{
+	uint32_t accepted_forms = 0, database = redis.selected_db(ctx);
+	uint64_t growth = 0;
+
+	while (reader->left) {
+		const unsigned char *start = reader->at;
+		struct reader after_set = *reader;
+		uint32_t form = sets_read_form(&after_set);
+		const struct command *command = NULL;
+		struct bytes *into;
+
+		/* Without ACL limits, all SETs of one form get the same verdict. */
+		if (form & accepted_forms) {
+			*reader = after_set;
+		} else {
+			command = joining(ctx, reader, &growth);
+			if (!command)
+				return false;
+			accepted_forms |= access_is_unlimited() ? form : 0;
+		}
+		into = queued_add(queued, command && queued_is_local(command));
+		bytes_put(into, start, reader->at - start);
+		write_u32(into->at + into->size - (reader->at - start), database);
+	}
+	return true;
+}
+
+/* PAXOS.PIPE commands, encoded as in the log.  Their replies are one array. */
 static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct session *session = session_find(ctx);
 	bool local = read_local || (session && session->local_reads);
-	struct bytes operation = { 0 }, commands = { 0 };
-	uint32_t joined = 0, accepted_forms = 0;
 	struct reader reader = { 0 };
+	struct queued queued = { 0 };
 
 	if (argc != 2)
 		return redis.wrong_arity(ctx);
 	reader.at = (const unsigned char *)redis.text(argv[1], &reader.left);
-	bytes_put(&commands, reader.at, reader.left);
-	for (; reader.left; joined++) {
-		size_t offset = commands.size - reader.left;
-		struct reader after_set = reader;
-		uint32_t form = sets_read_form(&after_set);
-
-		/* Without ACL limits, all SETs of one form get the same verdict. */
-		if (form & accepted_forms) {
-			reader = after_set;
-		} else if (may_join(ctx, &reader, &local)) {
-			accepted_forms |= access_is_unlimited() ? form : 0;
-		} else {
-			bytes_free(&commands);
-			return redis.answer_error(ctx, SEPARATELY);
-		}
-		write_u32(commands.at + offset, redis.selected_db(ctx));
-	}
-	/* Local reads need neither a commit nor a quorum. */
-	if (local) {
-		bytes_free(&commands);
-		return redis.answer_error(ctx, SEPARATELY);
-	}
-	bytes_put_u32(&operation, OPERATION_EXEC);
-	bytes_put_u32(&operation, 0);		/* no rules: no scripts */
-	bytes_put_u32(&operation, 0);		/* nothing was watched */
-	bytes_put_u32(&operation, joined);
-	bytes_put(&operation, commands.at, commands.size);
-	bytes_free(&commands);
-	request_send(ctx, &operation);
-	return REDIS_OK;
+	/* Local reads need neither a barrier nor a quorum. */
+	if (take_batch(ctx, &reader, &queued) && (queued.logged_count || !local))
+		return transaction_batch(ctx, &queued);
+	queued_free(&queued);
+	return redis.answer_error(ctx, SEPARATELY);
 }
 
 bool pipelines_is_batch(const struct command *command)

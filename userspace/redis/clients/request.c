@@ -98,14 +98,15 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return REDIS_OK;
 }
 
-bool request_may_join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+bool request_may_join(struct redis_ctx *ctx, struct redis_string **argv, int argc,
+		      uint64_t *growth)
 {
 	const struct session *session = session_find(ctx);
 	const struct command *command = command_find(argv[0]);
 
 	return command_joins(command) && (!session || !session->open) &&
 	       !review_request(ctx, command, argv, argc, true) &&
-	       access_may_run(ctx, argv, argc) && !(command->grows && memory_is_short());
+	       access_may_run(ctx, argv, argc) && memory_admits(command, argv, argc, growth);
 }
 
 /* Is there too little memory for it? */

@@ -7,8 +7,9 @@
 
 /* The commands "paxos" and "paxos.read", which the filter puts before what clients send. */
 void request_open(void);
-/* Is it one that PAXOS.PIPE may have among others, and may this client give it now? */
-bool request_may_join(struct redis_ctx *ctx, struct redis_string **argv, int argc);
+/* May this client run it now, in a batch?  @growth is for memory_admits(). */
+bool request_may_join(struct redis_ctx *ctx, struct redis_string **argv, int argc,
+		      uint64_t *growth);
 /* On its way into the log; the client has its answer later. */
 int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 /* The same, of an operation that is made; it is freed. */

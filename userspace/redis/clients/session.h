@@ -9,6 +9,7 @@
 #include "../server/api.h"
 #include "../server/bytes.h"
 #include "input.h"
+#include "queued.h"
 
 /* What this module remembers of a connection. */
 struct session {
@@ -23,10 +24,10 @@ struct session {
 	bool open;
 	bool broken;		/* something was refused: nothing will be done */
 	bool undelivered;	/* its last command has not reached the wrapper */
-	bool writes, grows;	/* one of @commands may */
+	bool writes, grows;	/* one of its commands may */
 	int database;		/* before */
-	uint32_t count;		/* of @commands */
-	struct bytes commands;
+	struct bytes asked;	/* all commands, as the client sent them */
+	struct queued queued;
 	struct watches *watches;
 
 	struct session *next;

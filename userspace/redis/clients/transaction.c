@@ -14,12 +14,11 @@
 #include "../server/host.h"
 #include "access.h"
 #include "../server/call.h"
-#include "denial.h"
 #include "../log/entry.h"
 #include "memory.h"
 #include "../log/read.h"
 #include "../log/run.h"
-#include "../log/sets.h"
+#include "../server/clock.h"
 #include "../log/turn.h"
 #include "../log/write.h"
 #include "state.h"
@@ -30,7 +29,8 @@
 #define ATTEMPTS_MAX 16
 
 struct exec {
-	struct bytes head, tail;	/* its operation, before and after the watched keys */
+	struct bytes head;	/* of its operation, before the watched keys */
+	struct queued queued;
 	struct watches *watches;
 	unsigned int attempts;
 };
@@ -44,8 +44,8 @@ static void unwatch(struct session *session)
 void transaction_end(struct session *session)
 {
 	unwatch(session);
-	bytes_free(&session->commands);
-	session->count = 0;
+	bytes_free(&session->asked);
+	queued_free(&session->queued);
 	session->open = false;
 	session->broken = false;
 	session->writes = false;
@@ -153,7 +153,7 @@ static bool accepts_queued(enum state state, const struct session *session)
 
 	if (!session || state == STATE_NORMAL)
 		return true;
-	reader = (struct reader){ .at = session->commands.at, .left = session->commands.size };
+	reader = (struct reader){ .at = session->asked.at, .left = session->asked.size };
 	while (accepts && entry_read_command(&reader, &command)) {
 		accepts = state_accepts(state, command.argv[0],
 					command.argc > 1 ? command.argv[1] : NULL);
@@ -167,7 +167,7 @@ void transaction_free(struct exec *exec)
 	if (!exec)
 		return;
 	bytes_free(&exec->head);
-	bytes_free(&exec->tail);
+	queued_free(&exec->queued);
 	watches_free(exec->watches);
 	free(exec);
 }
@@ -184,11 +184,50 @@ static void attempt(struct client *client)
 	}
 	bytes_put(&operation, exec->head.at, exec->head.size);
 	watches_put(&operation, exec->watches);
-	bytes_put(&operation, exec->tail.at, exec->tail.size);
+	bytes_put_u32(&operation, exec->queued.logged_count);
+	bytes_put(&operation, exec->queued.logged.at, exec->queued.logged.size);
 	if (!exec->watches)
-		bytes_free(&exec->tail);
+		bytes_free(&exec->queued.logged);
+	queued_expire(&exec->queued, clock_steady_ms());
 	write_add(client, &operation);
 	turn_has_work();
+}
+
+/* Takes @exec.  @database is selected again if it does not run. */
+static int submit(struct redis_ctx *ctx, struct exec *exec, int database)
+{
+	struct client *client = client_block(ctx);
+
+	if (!client) {
+		transaction_free(exec);
+		return REDIS_OK;
+	}
+	client->database = database;
+	client->exec = exec;
+	if (exec->queued.logged_count || exec->watches)
+		attempt(client);
+	else
+		read_add_transaction(client);
+	return REDIS_OK;
+}
+
+int transaction_batch(struct redis_ctx *ctx, struct queued *queued)
+{
+	struct exec *exec = must(calloc(1, sizeof(*exec)));
+
+	bytes_put_u32(&exec->head, OPERATION_EXEC);
+	bytes_put_u32(&exec->head, 0);		/* no ACL rules, because it has no scripts */
+	exec->queued = *queued;
+	return submit(ctx, exec, redis.selected_db(ctx));
+}
+
+uint64_t transaction_read(struct client *client, int64_t began_ms)
+{
+	uint64_t ticket = queued_expire(&client->exec->queued, began_ms);
+
+	if (!ticket)
+		queued_run(client, &client->exec->queued, NULL, 0, (struct reader){ 0 });
+	return ticket;
 }
 
 static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
@@ -197,8 +236,8 @@ static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
 
 	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0));
 	access_put(&exec->head, ctx);
-	bytes_put_u32(&exec->tail, session->count);
-	bytes_put(&exec->tail, session->commands.at, session->commands.size);
+	exec->queued = session->queued;
+	session->queued = (struct queued){ 0 };
 	exec->watches = session->watches;
 	session->watches = NULL;
 	transaction_end(session);
@@ -209,8 +248,6 @@ static int execute(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
 	enum state state = state_now();
-	struct client *client;
-	struct exec *taken;
 
 	if (argc != 1)
 		return abort_exec(ctx, session, "wrong number of arguments for 'exec' command");
@@ -222,17 +259,7 @@ static int execute(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return abort_exec(ctx, session, NULL);
 	if (session->grows && memory_is_short())
 		return abort_exec(ctx, session, MEMORY_SHORT);
-	taken = take_exec(ctx, session);
-	client = client_block(ctx);
-	if (!client) {
-		transaction_free(taken);
-		return REDIS_OK;
-	}
-	/* A transaction that does not run must not have changed the database. */
-	client->database = session->database;
-	client->exec = taken;
-	attempt(client);
-	return REDIS_OK;
+	return submit(ctx, take_exec(ctx, session), session->database);
 }
 
 static bool always(struct redis_filter *filter)
@@ -243,29 +270,31 @@ static bool always(struct redis_filter *filter)
 int transaction_add(struct redis_ctx *ctx, struct session *session, const struct command *command,
 		    struct redis_string **argv, int argc)
 {
+	struct bytes *into;
+
 	if (command->admin) {
 		session->broken = true;
 		return answer_errorf(ctx,
 				     "ERR Command not allowed inside a transaction: %s applies to one host only",
 				     command->name);
 	}
-	if (!(command->pack ?: entry_pack)(ctx, argv, argc, &session->commands)) {
+	into = queued_add(&session->queued, queued_is_local(command));
+	if (!(command->pack ?: entry_pack)(ctx, argv, argc, into)) {
 		session->broken = true;
 		return REDIS_OK;
 	}
-	session->count++;
-	session->grows |= command->grows;
+	entry_pack(ctx, argv, argc, &session->asked);
+	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);
 	session->writes |= argc > 1 && command_may_write(command, argv[0], argv[1]);
 	return redis.answer_status(ctx, "QUEUED");
 }
 
 void transaction_run(struct client *client, struct reader *reader)
 {
-	size_t size;
-	const char *rules = read_block(reader, &size);
+	size_t size = 0;
+	const unsigned char *rules = (const unsigned char *)read_block(reader, &size);
 	bool conflict = watches_conflict(reader);
-	struct redis_reply **replies;
-	uint32_t count = read_u32(reader), done = 0;
+	uint32_t count = read_u32(reader);
 
 	/* Each command has two numbers at least. */
 	if (reader->bad || count > reader->left / (2 * sizeof(uint32_t))) {
@@ -276,21 +305,8 @@ void transaction_run(struct client *client, struct reader *reader)
 		attempt(client);
 		return;
 	}
-	replies = must(calloc(count + 1, sizeof(*replies)));
-	denial_set_client(client ? client->id : 0);
-	access_limit(rules, size);
-	while (done < count) {
-		uint32_t sets = sets_run(reader, count - done, true);
-
-		if (!sets) {
-			replies[done] = run_command(reader, client && client->resp3);
-			if (!replies[done])
-				break;
-		}
-		done += sets ?: 1;
-	}
-	access_unlimit();
-	client_answer_array(client, replies, done);
+	queued_run(client, client ? &client->exec->queued : NULL, reader, count,
+		   (struct reader){ .at = rules, .left = size });
 }
 
 void transaction_open(void)

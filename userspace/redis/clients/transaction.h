@@ -8,7 +8,8 @@
 
 /*
  * MULTI, EXEC, DISCARD, WATCH and UNWATCH.  What is queued in between stays with the client's host;
- * EXEC puts it into the log as one operation, with the slots as of which the client watched keys.
+ * EXEC puts its writes into the log as one operation, with the slots as of which the client watched
+ * keys.  Without writes and watched keys, it only waits for a barrier.
  */
 void transaction_open(void);
 /* Queues a command of @session, which is between MULTI and EXEC. */
@@ -19,6 +20,10 @@ void transaction_break(struct session *session);
 void transaction_end(struct session *session);
 /* The barrier of this client's WATCH has passed.  Answers it. */
 void transaction_watch(struct client *client, struct redis_string **argv, int argc);
+/* Runs a pipeline's batch like a transaction, and takes the contents of @queued. */
+int transaction_batch(struct redis_ctx *ctx, struct queued *queued);
+/* The barrier of a read-only transaction has passed.  0 if it has run, or an expiry's ticket. */
+uint64_t transaction_read(struct client *client, int64_t began_ms);
 /* @exec may be NULL. */
 void transaction_free(struct exec *exec);
 

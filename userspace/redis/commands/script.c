@@ -341,7 +341,7 @@ static struct redis_string *queued(struct redis_ctx *ctx, const struct redis_str
 
 	if (!session)
 		return NULL;
-	reader = (struct reader){ .at = session->commands.at, .left = session->commands.size };
+	reader = (struct reader){ .at = session->asked.at, .left = session->asked.size };
 	while (!text && entry_read_command(&reader, &command)) {
 		text = defined_by(&command, name);
 		if (text)

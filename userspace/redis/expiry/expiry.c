@@ -53,6 +53,11 @@ bool expiry_has_ended(uint64_t ticket)
 	return expiry.ended >= ticket;
 }
 
+bool expiry_is_due(int64_t by)
+{
+	return expiry.earliest <= by;
+}
+
 static bool is_same_hash(const struct target *a, const struct target *b)
 {
 	return a->field && a->stored == b->stored && a->key_size == b->key_size &&
@@ -283,7 +288,7 @@ uint64_t expiry_before_read(int database, struct redis_string **argv, int argc, 
 {
 	uint64_t before = expiry.queued;
 
-	if (expiry.earliest > by)
+	if (!expiry_is_due(by))
 		return 0;
 	for (int i = 1; i < argc; i++) {
 		size_t size;

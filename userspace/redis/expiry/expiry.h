@@ -18,6 +18,8 @@ void expiry_before_write(const struct bytes *operation);
  * there is nothing.  Otherwise, ask again once expiry_has_ended() is true for the result.
  */
 uint64_t expiry_before_read(int database, struct redis_string **argv, int argc, int64_t by);
+/* False if expiry_before_read() would find nothing for any read. */
+bool expiry_is_due(int64_t by);
 bool expiry_has_ended(uint64_t ticket);
 
 #endif

@@ -27,7 +27,7 @@ bool read_local;
 
 struct read {
 	struct client *client;
-	struct redis_string **argv;
+	struct redis_string **argv;	/* NULL for a transaction */
 	int argc;
 	struct bytes rules;	/* of who asks, if it is a script */
 	uint64_t slot;		/* to be executed before; once it is granted */
@@ -74,6 +74,22 @@ static void move(struct queue *from, struct queue *to)
 	from->end = &from->first;
 }
 
+static struct read *start_read(struct client *client)
+{
+	struct read *read = must(calloc(1, sizeof(*read)));
+
+	read->client = client;
+	read->began_ms = clock_steady_ms();
+	push(&fresh, read);
+	turn_has_work();
+	return read;
+}
+
+void read_add_transaction(struct client *client)
+{
+	start_read(client);
+}
+
 int read_add(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct client *client = client_block(ctx);
@@ -81,19 +97,15 @@ int read_add(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 	if (!client)
 		return REDIS_OK;
-	read = must(calloc(1, sizeof(*read)));
+	read = start_read(client);
 	if (command_find(argv[0])->runs_others)
 		access_put(&read->rules, ctx);
-	read->client = client;
 	read->argv = must(malloc(argc * sizeof(*argv)));
 	read->argc = argc;
 	for (int i = 0; i < argc; i++) {
 		read->argv[i] = argv[i];
 		redis.retain_string(NULL, argv[i]);
 	}
-	read->began_ms = clock_steady_ms();
-	push(&fresh, read);
-	turn_has_work();
 	return REDIS_OK;
 }
 
@@ -146,15 +158,18 @@ static void run_read(struct read *read)
 
 static void run_or_hold(struct read *read)
 {
-	read->ticket = expiry_before_read(read->client->database, read->argv, read->argc,
-					  read->began_ms);
+	if (read->argv)
+		read->ticket = expiry_before_read(read->client->database, read->argv, read->argc,
+						  read->began_ms);
+	else
+		read->ticket = transaction_read(read->client, read->began_ms);
 	if (read->ticket) {
 		push(&held, read);
 		return;
 	}
-	if (is_word(read->argv[0], "watch"))
+	if (read->argv && is_word(read->argv[0], "watch"))
 		transaction_watch(read->client, read->argv, read->argc);
-	else
+	else if (read->argv)
 		run_read(read);
 	free_read(read);
 }

@@ -15,6 +15,8 @@ extern bool read_local;
  * the event loop, and while a barrier is asked for, share the next.
  */
 int read_add(struct redis_ctx *ctx, struct redis_string **argv, int argc);
+/* The same for the read-only transaction of @client. */
+void read_add_transaction(struct client *client);
 /* Asks for a barrier if reads wait for one: at the end of each turn. */
 void read_flush(void);
 /* The log may have changed: reads that have passed their barrier need a new one. */
