@@ -131,6 +131,11 @@ void changes_swapped(int first, int second)
 	note(subject_of_swap(second));
 }
 
+bool changes_maybe_since(int database, const struct redis_string *key, uint64_t slot)
+{
+	return changed[changes_place(database, key)] > slot || all_changed > slot;
+}
+
 bool changes_since(int database, const struct redis_string *key, uint64_t slot, bool existed,
 		   bool exists)
 {

@@ -24,6 +24,8 @@ void changes_swapped(int first, int second);
 /* Whether the key changed after @slot, given whether it @existed then and @exists now. */
 bool changes_since(int database, const struct redis_string *key, uint64_t slot, bool existed,
 		   bool exists);
+/* A cruder answer, which also counts every flush. */
+bool changes_maybe_since(int database, const struct redis_string *key, uint64_t slot);
 /* For rules 3 only. */
 bool changes_ttl_since(int database, const struct redis_string *key, int64_t stored, uint64_t slot);
 

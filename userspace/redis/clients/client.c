@@ -8,11 +8,13 @@
 #include <string.h>
 
 #include "../failover/disconnect.h"
+#include "../log/run.h"
 #include "../server/host.h"
 #include "../server/call.h"
 #include "client.h"
 #include "input.h"
 #include "memory.h"
+#include "tracking.h"
 #include "transaction.h"
 #include "waiting.h"
 
@@ -29,6 +31,8 @@ struct answer {
 	unsigned int count;
 	char *error;
 	int database;		/* to select if the command did not run */
+	bool tracked;
+	uint64_t slot;		/* that was applied when the command began */
 };
 
 /* OK, of a command that does nothing: so it need not be made for each. */
@@ -39,6 +43,7 @@ void client_open(void)
 	reply_ok = call_plain(call_ctx, "SELECT", "c", "0");
 	input_open();
 	memory_open();
+	tracking_open();
 }
 
 static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -67,6 +72,8 @@ static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int a
 		call_free(answer->replies[i]);
 		answer->replies[i] = NULL;
 	}
+	if (answer->tracked)
+		tracking_answered(ctx, argv + 1, argc - 1, answer->database, answer->slot);
 	return REDIS_OK;
 }
 
@@ -130,6 +137,8 @@ static void give(struct client *client, struct answer answer)
 
 	*copy = answer;
 	copy->database = client ? client->database : 0;
+	copy->tracked = client && client->tracked;
+	copy->slot = run_applied();
 	if (client)
 		wake(client, copy);
 	else

@@ -13,6 +13,7 @@ struct client {
 	uint64_t id;
 	int database;
 	bool resp3;
+	bool tracked;		/* see tracking_is_deferred() */
 	struct waiter *waiter;	/* of waiting.c, if its command may wait */
 	struct exec *exec;	/* of transaction.c, for EXEC or a batch */
 	/* For the module's own operations: is called instead, and nothing is freed. */

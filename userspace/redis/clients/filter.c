@@ -129,6 +129,37 @@ static bool asks_about_script(struct redis_filter *filter, const struct command 
 	       filter_has(filter, 1, "stats") && state_now() == STATE_BUSY;
 }
 
+/*
+ * CLIENT CACHING YES lasts for one command, or for a transaction that Redis itself queues.  Such a
+ * transaction is therefore left to Redis, and may only read.  True if this command is part of one.
+ */
+static bool is_cached_transaction(struct redis_filter *filter, const struct command *command,
+				  struct session *session)
+{
+	uint64_t flags = tracking_flags(session->id);
+	bool caches = session->caches;
+
+	session->caches = filter_has(filter, 0, "client") && filter_has(filter, 1, "caching") &&
+			  filter_has(filter, 2, "yes");
+	if (!(flags & REDIS_CLIENT_MULTI))
+		return caches && flags & REDIS_CLIENT_TRACKING && filter_has(filter, 0, "multi") &&
+		       !session->open && !session->watches;
+	if (command && command->class == COMMAND_READ)
+		wrap(filter, wrapper_for(filter, command, session));
+	else if (!command || !names_has("discard echo exec multi ping quit", command->name))
+		filter_rename(filter, "paxos: only reads can follow CLIENT CACHING YES");
+	return true;
+}
+
+/* Redis can track only a key that is an argument. */
+static void append_read_keys(struct redis_filter *filter, struct session *session)
+{
+	session->appended = redis.filter_count(filter) == 1 ? session->read_keys.count : 0;
+	for (int i = 0; i < session->appended; i++)
+		redis.filter_insert(filter, 1 + i,
+				    redis.string_copy(NULL, session->read_keys.at[i]));
+}
+
 static void from_client(struct redis_filter *filter, uint64_t id)
 {
 	struct session *session = session_of(id);
@@ -153,6 +184,13 @@ static void from_client(struct redis_filter *filter, uint64_t id)
 		session->local_reads = false;
 		return;
 	}
+	if (command && command->class == COMMAND_OWN && filter_has(filter, 0, "client") &&
+	    filter_has(filter, 1, "tracking"))
+		session_make_for(id)->tracks = true;
+	if (session && session->tracks && is_cached_transaction(filter, command, session))
+		return;
+	if (open && is_exec(command))
+		append_read_keys(filter, session);
 	if (!prefixed && (open ? is_immediate(command) && is_plain(filter, command) :
 			  is_plain(filter, command) || asks_about_script(filter, command))) {
 		if (open)

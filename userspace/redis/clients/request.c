@@ -91,6 +91,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		bytes_free(&operation);
 		return REDIS_OK;
 	}
+	client->tracked = command->runs_others && tracking_is_deferred(ctx);
 	if (command->waits_for && argc > 2)
 		waiting_begin(client, command, argv, argc, &operation);
 	write_add(client, &operation);
@@ -167,13 +168,18 @@ static int serve(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		tracking_read(ctx, argv, argc);
 	else if (!read_local && !(session && session->local_reads))
 		return read_add(ctx, argv, argc);
-	return guard_verified() ? read_here(ctx, command, argv, argc) : read_add(ctx, argv, argc);
+	if (guard_verified())
+		return read_here(ctx, command, argv, argc);
+	/* A client cannot wait inside Redis's own EXEC. */
+	if (redis.ctx_flags(ctx) & REDIS_CTX_MULTI)
+		return redis.answer_error(ctx, "TRYAGAIN paxos: this host's data is not verified");
+	return read_add(ctx, argv, argc);
 }
 
 static int request(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	if (redis.wants_keys(ctx))
-		return tracking_tell_keys(ctx);
+		return tracking_tell_keys(ctx, argv + 1);
 	if (!caller_check(ctx, argv) && argc > 1 && is_word(argv[1], "multi"))
 		return redis.answer_error(ctx,
 					  "ERR paxos: MULTI requires Redis 7.2, or a Redis 7.0 linked with -rdynamic");
@@ -206,7 +212,7 @@ void request_open(void)
 	command_take_over("readonly", choose_reads, NULL);
 	command_take_over("readwrite", choose_reads, NULL);
 	command_take_over("wait", wait_for_others, NULL);
-	command_create(call_ctx, "paxos", request, WRAPPER_FLAGS " may-replicate", 0);
+	command_create(call_ctx, "paxos", request, WRAPPER_FLAGS " may-replicate getkeys-api", 0);
 	command_create(call_ctx, "paxos.read", request,
 		       WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0);
 	/* Without a command after them, they only report an error. */

@@ -18,6 +18,8 @@ struct session {
 	enum sync_handshake handshake;
 	bool local_reads;	/* it said READONLY */
 	bool debugs;		/* it asked for the Lua debugger */
+	bool tracks;		/* it has sent CLIENT TRACKING */
+	bool caches;		/* its last command was CLIENT CACHING YES */
 	bool follows_master;	/* it has subscribed to +switch-master */
 
 	/* Between MULTI and EXEC. */
@@ -29,6 +31,8 @@ struct session {
 	struct bytes asked;	/* all commands, as the client sent them */
 	struct queued queued;
 	struct watches *watches;
+	struct args read_keys;	/* only if it @tracks */
+	int appended;		/* how many of them the filter has added to EXEC */
 
 	struct session *next;
 };

@@ -23,6 +23,7 @@
 #include "../log/write.h"
 #include "state.h"
 #include "../snapshot/guard.h"
+#include "tracking.h"
 #include "transaction.h"
 #include "watch.h"
 
@@ -33,6 +34,7 @@ struct exec {
 	struct queued queued;
 	struct watches *watches;
 	unsigned int attempts;
+	bool tracked;
 };
 
 static void unwatch(struct session *session)
@@ -46,6 +48,9 @@ void transaction_end(struct session *session)
 	unwatch(session);
 	bytes_free(&session->asked);
 	queued_free(&session->queued);
+	args_free(&session->read_keys);
+	session->read_keys = (struct args){ 0 };
+	session->appended = 0;
 	session->open = false;
 	session->broken = false;
 	session->writes = false;
@@ -204,6 +209,7 @@ static int submit(struct redis_ctx *ctx, struct exec *exec, int database)
 	}
 	client->database = database;
 	client->exec = exec;
+	client->tracked = exec->tracked;
 	if (exec->queued.logged_count || exec->watches)
 		attempt(client);
 	else
@@ -238,6 +244,7 @@ static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
 	access_put(&exec->head, ctx);
 	exec->queued = session->queued;
 	session->queued = (struct queued){ 0 };
+	exec->tracked = session->appended && tracking_is_deferred(ctx);
 	exec->watches = session->watches;
 	session->watches = NULL;
 	transaction_end(session);
@@ -249,7 +256,7 @@ static int execute(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	struct session *session = session_find(ctx);
 	enum state state = state_now();
 
-	if (argc != 1)
+	if (argc != 1 + (session ? session->appended : 0))
 		return abort_exec(ctx, session, "wrong number of arguments for 'exec' command");
 	if (state == STATE_BUSY || !accepts_queued(state, session))
 		return abort_exec(ctx, session, state_error(state));
@@ -284,6 +291,8 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 		return REDIS_OK;
 	}
 	entry_pack(ctx, argv, argc, &session->asked);
+	if (session->tracks && (command->class == COMMAND_READ || command->runs_others))
+		tracking_collect(&session->read_keys, argv, argc);
 	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);
 	session->writes |= argc > 1 && command_may_write(command, argv[0], argv[1]);
 	return redis.answer_status(ctx, "QUEUED");

@@ -127,6 +127,7 @@ struct redis_client_info {
 };
 
 #define REDIS_CLIENT_TRACKING (1 << 3)	/* of its flags */
+#define REDIS_CLIENT_MULTI (1 << 5)
 
 struct redis_flush_info {
 	uint64_t version;
@@ -174,7 +175,7 @@ struct redis_api {
 
 extern struct redis_api redis;
 
-/* The server's own structure for the client of @ctx.  Only caller.c and input.c may use it. */
+/* The server's own structure for the client of @ctx.  It is for internal functions only. */
 static inline void *redis_client_of(struct redis_ctx *ctx)
 {
 	return ((void **)ctx)[2];
