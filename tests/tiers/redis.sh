@@ -20,7 +20,7 @@ tier_redis() {
 	tests/redis/run "suite --quick" scripts clocks migration transfers identity failover admin \
 		backups cases countdown pipelines divergence convert expiry refusals reports \
 		subscribers states differential rules restarts verdicts versions watch blocking \
-		batches caching skew
+		batches caching permissions skew
 }
 
 tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery redis-health" --virtual-time; }

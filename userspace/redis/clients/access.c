@@ -4,6 +4,10 @@
  *
  * Each host has users of its own, and the host that a client is at decides.  A script's calls are
  * judged where they run, by the rules as the client's host had them: so all hosts come to the same.
+ *
+ * Redis checks a call only after the filter has rewritten it, so the filter asks Redis about the
+ * original.  Since rules 4, the script also runs as a user with those rules, for the checks that
+ * Redis makes inside commands and in acl_check_cmd().
  */
 #include <errno.h>
 #include <stdio.h>
@@ -20,6 +24,7 @@
 #define NO_LIMITS " ~* &* +@all"	/* not "%R~*", only to read them */
 #define WRAPPER "+paxos"	/* begins both of them */
 #define READ_WRAPPER "+paxos.read"
+#define SLOT_RULE "+paxos.slot"
 #define LUA_USER "paxos-lua"
 #define CANNOT_PARSE "paxos: denying all commands to a script: cannot parse the ACL rules \"%s\""
 #define SETTLE_MS 10
@@ -33,7 +38,8 @@ static struct {
 	uint64_t timer;			/* nonzero while an ACL command may be pending */
 	bool was_paused;		/* at the timer's previous run */
 	bool valid;
-	bool has_lua_user;		/* LUA_USER exists, with its original rules */
+	bool has_lua_user;		/* LUA_USER exists, with the rules that were last set */
+	bool lua_user_limited;		/* those are made.known */
 	bool unlimited;			/* every user may run every command */
 	struct redis_string *name;	/* of the user who last ran a script, or NULL */
 	struct bytes rules;		/* that user's */
@@ -45,8 +51,14 @@ static struct redis_user *limited;
 static struct {
 	struct redis_user *user;
 	struct bytes rules;
+	struct bytes known;	/* @rules without those for unknown commands, and with a NUL */
 	char unknown[64];	/* a rule that this server cannot interpret, or empty */
+	bool unparsed;		/* the rules are invalid as a whole */
+	struct redis_user *runner;	/* may also run what the module substitutes; or NULL */
 } made;
+
+/* Redis's own error for the last denial, or empty. */
+static char denial[128];
 
 /*
  * Most servers look for the keys without checking the arity, and read past the end of a command
@@ -58,6 +70,7 @@ static bool permits(struct redis_user *user, struct redis_string **argv, int arg
 	struct redis_string *padded[PADDED_WORDS];
 	static struct redis_string *empty;
 
+	denial[0] = '\0';
 	if (argc < PADDED_WORDS) {
 		empty = empty ?: string_from("");
 		for (int i = 0; i < PADDED_WORDS; i++)
@@ -69,6 +82,36 @@ static bool permits(struct redis_user *user, struct redis_string **argv, int arg
 	return redis.may_run(user, argv, argc) == REDIS_OK || errno == ENOENT || errno == EINVAL;
 }
 
+/*
+ * SORT checks its BY and GET patterns while it parses its options.  The surplus arguments then stop
+ * it with a syntax error, before it looks at any key.
+ */
+static bool permits_patterns(struct redis_user *user, struct redis_string **argv, int argc)
+{
+	static struct redis_ctx *ctx;
+	struct redis_reply *reply;
+	const char *text;
+	size_t size;
+
+	if (argc < 4 || (!is_word(argv[0], "sort") && !is_word(argv[0], "sort_ro")))
+		return true;
+	ctx = ctx ?: redis.detached_ctx(call_ctx);
+	redis.set_user(ctx, user);
+	reply = call_plain(ctx, redis.text(argv[0], NULL), "CEvccc", argv + 1, (size_t)argc - 1,
+			   "?", "?", "?");
+	if (reply_contains(reply, "insufficient ACL")) {
+		text = redis.reply_text(reply, &size);
+		snprintf(denial, sizeof(denial), "%.*s", (int)size, text);
+	}
+	call_free(reply);
+	return !denial[0];
+}
+
+const char *access_denial(void)
+{
+	return denial[0] ? denial : NULL;
+}
+
 static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct redis_string *name = redis.user_name(ctx);
@@ -78,11 +121,34 @@ static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int 
 	if (!name)
 		return true;
 	asks = redis.user_by_name(name);
-	may = asks && permits(asks, argv, argc);
+	may = asks && permits(asks, argv, argc) && permits_patterns(asks, argv, argc);
 	if (asks)
 		redis.free_user(asks);
 	redis.free_string(ctx, name);
 	return may;
+}
+
+/* set_user_rules() splits its text like a configuration line, so quotation marks need escapes. */
+static void put_rule(struct bytes *rules, const char *text, const char *end)
+{
+	const char *at = text;
+
+	while (at < end && *at != '"' && *at != '\'')
+		at++;
+	bytes_put(rules, text, at - text);
+	if (at == end)
+		return;
+	bytes_put(rules, "\"", 1);
+	for (; at < end && *at != ' '; at++)
+		bytes_put(rules, formatted("\\x%02x", (unsigned char)*at), 4);
+	bytes_put(rules, "\" ", 2);
+}
+
+/* Scripts can call none of the module's commands but PAXOS.SLOT. */
+static bool is_module_rule(const char *text, size_t size)
+{
+	return !strncmp(text, WRAPPER, strlen(WRAPPER)) && text[size - 1] != ')' &&
+	       (size != strlen(SLOT_RULE) || memcmp(text, SLOT_RULE, size));
 }
 
 /* Without passwords, since many can read a log; and without what access_begin() adds. */
@@ -96,9 +162,9 @@ static void take_rules(struct bytes *rules, const char *text, const char *end)
 		const char *next = space ? space + 1 : end;
 
 		/* Valkey 9.1.0 lists its default "alldbs", which earlier servers reject. */
-		if (*text != '#' && strncmp(text, WRAPPER, strlen(WRAPPER)) &&
+		if (*text != '#' && !is_module_rule(text, next - text - !!space) &&
 		    strncmp(text, "alldbs ", strlen("alldbs ")))
-			bytes_put(rules, text, next - text);
+			put_rule(rules, text, next);
 		text = next;
 	}
 	while (rules->size && rules->at[rules->size - 1] == ' ')
@@ -122,7 +188,7 @@ static bool can_parse(const char *rules)
  */
 static void deny_if_ambiguous(struct bytes *rules)
 {
-	if (!rules->size || !memchr(rules->at, '|', rules->size))
+	if (!rules->size)
 		return;
 	bytes_put(rules, "", 1);
 	rules->size--;
@@ -244,18 +310,27 @@ static void drop_unknown_commands(char *text)
 	}
 }
 
-static void make_user(char *rules)
+static void make_user(void)
 {
+	char *rules = (char *)made.known.at;
+
 	if (made.user)
 		redis.free_user(made.user);
+	if (made.runner)
+		redis.free_user(made.runner);
 	made.user = redis.create_user("paxos-script");
+	made.runner = NULL;
 	made.unknown[0] = '\0';
+	made.unparsed = false;
+	cache.has_lua_user = false;
 	if (redis.set_user_rules(NULL, made.user, rules, NULL) == REDIS_OK)
 		return;
 	drop_unknown_commands(rules);
-	/* What still fails, such as a pattern with quotation marks, fails on every host. */
-	if (!made.unknown[0] && redis.set_user_rules(NULL, made.user, rules, NULL) != REDIS_OK)
-		redis.log(call_ctx, "warning", CANNOT_PARSE, rules);
+	if (made.unknown[0] || redis.set_user_rules(NULL, made.user, rules, NULL) == REDIS_OK)
+		return;
+	/* Older modules logged rules that no host can parse, and then denied every call. */
+	made.unparsed = true;
+	redis.log(call_ctx, "warning", CANNOT_PARSE, rules);
 }
 
 void access_refresh(void)
@@ -265,18 +340,16 @@ void access_refresh(void)
 
 void access_limit(const char *rules, size_t size)
 {
-	struct bytes text = { 0 };
-
 	limited = NULL;
 	if (!size)
 		return;
 	if (size != made.rules.size || memcmp(rules, made.rules.at, size)) {
 		made.rules.size = 0;
 		bytes_put(&made.rules, rules, size);
-		bytes_put(&text, rules, size);
-		bytes_put(&text, "", 1);
-		make_user((char *)text.at);
-		bytes_free(&text);
+		made.known.size = 0;
+		bytes_put(&made.known, rules, size);
+		bytes_put(&made.known, "", 1);
+		make_user();
 	}
 	limited = made.user;
 }
@@ -298,46 +371,130 @@ void access_unlimit(void)
 	limited = NULL;
 }
 
+static bool runs_as_user(void)
+{
+	return limited && (call_mode == CALL_READ || run.rules >= 4);
+}
+
+static void stop_if_unknown(void)
+{
+	if (made.unknown[0])
+		run_stop("has a script with the ACL rule \"%s\", which this server does not support: upgrade this host",
+			 made.unknown);
+	if (made.unparsed && run.rules >= 4)
+		run_stop("has a script with ACL rules that this server cannot parse: upgrade this host");
+}
+
+void access_begin_script(void)
+{
+	if (runs_as_user())
+		stop_if_unknown();
+}
+
 bool access_allows(struct redis_filter *filter)
 {
+	int argc = redis.filter_count(filter);
 	struct redis_string **argv;
 	bool may;
 
 	if (!limited)
 		return true;
-	if (made.unknown[0] && call_mode != CALL_READ)
-		run_stop("has a script with the ACL rule \"%s\", which this server does not support: upgrade this host",
-			 made.unknown);
+	if (call_mode != CALL_READ)
+		stop_if_unknown();
 	argv = filter_argv(filter);
-	may = permits(limited, argv, redis.filter_count(filter));
+	may = permits(limited, argv, argc) &&
+	      (!runs_as_user() || permits_patterns(limited, argv, argc));
 	free(argv);
 	return may;
 }
 
-/*
- * In Valkey 9.1, acl_check_cmd() looks the script's user up by name, and crashes if there is none.
- * Other servers permit everything then.  A disabled user without limits gives the same answers,
- * whatever other users this host has.  @ctx gets a private copy, which ACL DELUSER cannot free.
- */
-bool access_set_lua_user(struct redis_ctx *ctx, const struct redis_string *name)
+void access_allow_rewritten(struct redis_filter *filter, const struct command *original)
 {
-	static struct redis_user *copy;
 	const struct command *command;
 
-	if (!redis.valkey || redis.server_version() < VERSION(9, 1, 0))
+	if (!runs_as_user())
+		return;
+	command = command_find(redis.filter_get(filter, 0));
+	if (command && command != original && command->verdict)
+		filter_prefix(filter, "paxos.rewritten");
+}
+
+/* paxos.rewritten COMMAND...: runs it without a user. */
+static int run_rewritten(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	return call_through(ctx, argv + 1, argc - 1);
+}
+
+static bool has_named_lua_user(void)
+{
+	return redis.valkey && redis.server_version() >= VERSION(9, 1, 0);
+}
+
+static void add_rules(struct redis_user *user, const char *rules)
+{
+	redis.set_user_rules(NULL, user, rules, NULL);
+}
+
+static struct redis_user *make_runner(void)
+{
+	struct redis_user *user = redis.create_user(LUA_USER);
+	const char *head = has_named_lua_user() ? "alldbs (alldbs ~*" : "(~*";
+	struct bytes selector = { 0 };
+
+	bytes_put(&selector, head, strlen(head));
+	command_list_substitutes(&selector);
+	bytes_put(&selector, ")", 2);
+	add_rules(user, (char *)selector.at);
+	add_rules(user, (char *)made.known.at);
+	bytes_free(&selector);
+	return user;
+}
+
+/*
+ * In Valkey 9.1, acl_check_cmd() looks the script's user up by name, and crashes if there is none.
+ * A disabled user gives the same answers on every host, whatever other users the host has.
+ */
+static void publish_lua_user(bool restricted)
+{
+	struct redis_string *name;
+	struct redis_user *user;
+
+	if (cache.has_lua_user && cache.lua_user_limited == restricted)
+		return;
+	call_free(call_plain(call_ctx, "ACL", "cccc", "SETUSER", LUA_USER, "reset", "alldbs"));
+	name = string_from(LUA_USER);
+	user = redis.user_by_name(name);
+	if (user) {
+		add_rules(user, restricted ? (char *)made.known.at : NO_LIMITS);
+		add_rules(user, "off resetpass");
+		redis.free_user(user);
+	}
+	redis.free_string(NULL, name);
+	cache.has_lua_user = !cache.timer;
+	cache.lua_user_limited = restricted;
+}
+
+/* @ctx gets a private user, which ACL DELUSER cannot free. */
+bool access_set_lua_user(struct redis_ctx *ctx, const struct redis_string *name)
+{
+	static struct redis_user *unlimited;
+	bool restricted = runs_as_user();
+	const struct command *command;
+
+	if (!restricted && !has_named_lua_user())
 		return false;
 	command = command_find(name);
 	if (!command || !command->runs_others)
 		return false;
-	if (!copy) {
-		copy = redis.create_user(LUA_USER);
-		redis.set_user_rules(NULL, copy, "alldbs" NO_LIMITS, NULL);
+	if (restricted && !made.runner)
+		made.runner = make_runner();
+	if (!restricted && !unlimited) {
+		unlimited = redis.create_user(LUA_USER);
+		add_rules(unlimited, "alldbs" NO_LIMITS);
 	}
-	if (!cache.has_lua_user)
-		call_free(call_plain(call_ctx, "ACL", "ccccccc", "SETUSER", LUA_USER, "reset",
-				     "alldbs", "~*", "&*", "+@all"));
-	cache.has_lua_user = !cache.timer;
-	redis.set_user(ctx, copy);
+	if (has_named_lua_user())
+		publish_lua_user(restricted);
+	redis.set_user(ctx, restricted ? made.runner : unlimited);
 	return true;
 }
 
@@ -391,4 +548,5 @@ static void on_acl(struct redis_filter *filter)
 void access_open(void)
 {
 	command_named("acl")->seen = on_acl;
+	command_add("paxos.rewritten", -2, run_rewritten, "write no-monitor", 0);
 }

@@ -4,6 +4,7 @@
 
 #include "../server/api.h"
 #include "../server/bytes.h"
+#include "command.h"
 
 /*
  * Redis asks what a user may do when the user's command comes.  The module does so as well, for
@@ -15,6 +16,8 @@ void access_begin(void);
 /* True if every user may run every command. */
 bool access_is_unlimited(void);
 bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc);
+/* After a denial: Redis's own error, or NULL if it gave none. */
+const char *access_denial(void);
 
 /* Appends a block: the rules of who asks, empty if there are no limits. */
 void access_put(struct bytes *bytes, struct redis_ctx *ctx);
@@ -27,6 +30,10 @@ void access_unlimit(void);
 void access_refresh(void);
 /* May a script call this?  Stops the server if it cannot interpret the rules of a log entry. */
 bool access_allows(struct redis_filter *filter);
+/* A script of the log is about to run.  Stops the server in the same case. */
+void access_begin_script(void);
+/* A hook has seen a script's permitted call of @original.  Its user need not have the new name. */
+void access_allow_rewritten(struct redis_filter *filter, const struct command *original);
 /* True if the command @name must be called with the flag C, for which @ctx now has a user. */
 bool access_set_lua_user(struct redis_ctx *ctx, const struct redis_string *name);
 

@@ -188,6 +188,19 @@ void command_list_differences(struct bytes *list)
 	}
 }
 
+void command_list_substitutes(struct bytes *list)
+{
+	for (struct command *command = table; command < table + SLOTS; command++) {
+		bool internal = command->run && command->class == COMMAND_REFUSED &&
+				!command->for_scripts;
+
+		if (!internal && (!command->runs_others || command->absent))
+			continue;
+		bytes_put(list, " +", 2);
+		bytes_put(list, command->name, strlen(command->name));
+	}
+}
+
 void command_list_unreviewed(struct bytes *list)
 {
 	for (struct command *command = table; command < table + SLOTS; command++) {

@@ -112,6 +112,8 @@ bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *comm
 			 const char *option);
 /* Appends how this server differs from Redis 7.0, in the names of log/profile.h. */
 void command_list_differences(struct bytes *list);
+/* Appends the ACL rules " +name" for the script commands, and for the module's internal ones. */
+void command_list_substitutes(struct bytes *list);
 void command_list_unreviewed(struct bytes *list);
 
 #endif

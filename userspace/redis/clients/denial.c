@@ -5,6 +5,7 @@
 
 #include "../server/args.h"
 #include "../server/call.h"
+#include "access.h"
 #include "denial.h"
 
 static uint64_t script_client;
@@ -48,9 +49,13 @@ static void log_for(struct redis_ctx *ctx, uint64_t client, struct redis_string 
 	redis.free_string(ctx, name);
 }
 
-void denial_log(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+const char *denial_log(struct redis_ctx *ctx, const struct command *command,
+		       struct redis_string **argv, int argc)
 {
 	log_for(ctx, redis.client_id(ctx), argv, argc);
+	return access_denial() ?:
+	       formatted("NOPERM this user has no permissions to run the '%s' command or to access its keys",
+			 command->name);
 }
 
 void denial_set_client(uint64_t id)

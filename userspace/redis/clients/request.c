@@ -37,22 +37,25 @@ static int refuse(struct redis_ctx *ctx, const struct command *command)
 static int forbid(struct redis_ctx *ctx, const struct command *command, struct redis_string **argv,
 		  int argc)
 {
-	denial_log(ctx, argv, argc);
-	return answer_errorf(ctx, "NOPERM this user has no permissions to run the '%s' command "
-			     "or to access its keys", command->name);
+	const char *error = denial_log(ctx, command, argv, argc);
+
+	if (is_word(argv[0], "exec"))
+		return transaction_abort(ctx, session_find(ctx), error);
+	return redis.answer_error(ctx, error);
 }
 
 /* With what this host has; a script with the rights of who asks. */
 static int read_here(struct redis_ctx *ctx, const struct command *command,
 		     struct redis_string **argv, int argc)
 {
-	const char *format = access_set_lua_user(ctx, argv[0]) ? "CE0v" : "E0v";
 	enum call_mode before;
+	const char *format;
 
 	denial_set_client(redis.client_id(ctx));
 	if (command->runs_others)
 		access_limit_to(ctx);
 	before = call_enter(CALL_READ);
+	format = access_set_lua_user(ctx, argv[0]) ? "CE0v" : "E0v";
 	call_answer(ctx, redis.call(ctx, redis.text(argv[0], NULL), format, argv + 1,
 				    (size_t)argc - 1));
 	call_leave(before);

@@ -23,6 +23,7 @@
 #include "../log/write.h"
 #include "state.h"
 #include "../snapshot/guard.h"
+#include "denial.h"
 #include "tracking.h"
 #include "transaction.h"
 #include "watch.h"
@@ -139,8 +140,7 @@ static int choose(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return REDIS_OK;
 }
 
-/* Redis rejects EXEC itself for @reason. */
-static int abort_exec(struct redis_ctx *ctx, struct session *session, const char *reason)
+int transaction_abort(struct redis_ctx *ctx, struct session *session, const char *reason)
 {
 	if (session && session->open)
 		redis.select_db(ctx, session->database);
@@ -165,6 +165,22 @@ static bool accepts_queued(enum state state, const struct session *session)
 		entry_free_command(&command);
 	}
 	return accepts;
+}
+
+/* The user's permissions may have changed since the commands were queued.  NULL, or the error. */
+static const char *check_permissions(struct redis_ctx *ctx, const struct session *session)
+{
+	struct reader reader = { .at = session->asked.at, .left = session->asked.size };
+	struct entry_command command;
+	const char *error = NULL;
+
+	while (!error && !access_is_unlimited() && entry_read_command(&reader, &command)) {
+		if (!access_may_run(ctx, command.argv, command.argc))
+			error = denial_log(ctx, command_find(command.argv[0]), command.argv,
+					   command.argc);
+		entry_free_command(&command);
+	}
+	return error;
 }
 
 void transaction_free(struct exec *exec)
@@ -255,17 +271,22 @@ static int execute(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
 	enum state state = state_now();
+	const char *denied;
 
 	if (argc != 1 + (session ? session->appended : 0))
-		return abort_exec(ctx, session, "wrong number of arguments for 'exec' command");
+		return transaction_abort(ctx, session,
+					 "wrong number of arguments for 'exec' command");
 	if (state == STATE_BUSY || !accepts_queued(state, session))
-		return abort_exec(ctx, session, state_error(state));
+		return transaction_abort(ctx, session, state_error(state));
 	if (!session || !session->open)
 		return redis.answer_error(ctx, "ERR EXEC without MULTI");
 	if (session->broken)
-		return abort_exec(ctx, session, NULL);
+		return transaction_abort(ctx, session, NULL);
+	denied = check_permissions(ctx, session);
+	if (denied)
+		return transaction_abort(ctx, session, denied);
 	if (session->grows && memory_is_short())
-		return abort_exec(ctx, session, MEMORY_SHORT);
+		return transaction_abort(ctx, session, MEMORY_SHORT);
 	return submit(ctx, take_exec(ctx, session), session->database);
 }
 

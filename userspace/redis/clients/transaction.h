@@ -17,6 +17,8 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 		    struct redis_string **argv, int argc);
 /* A command was refused: if @session is between MULTI and EXEC, that will refuse, too. */
 void transaction_break(struct session *session);
+/* Ends the transaction, if any, and rejects its EXEC.  @session and @reason may be NULL. */
+int transaction_abort(struct redis_ctx *ctx, struct session *session, const char *reason);
 void transaction_end(struct session *session);
 /* The barrier of this client's WATCH has passed.  Answers it. */
 void transaction_watch(struct client *client, struct redis_string **argv, int argc);

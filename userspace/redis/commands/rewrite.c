@@ -33,7 +33,7 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 	}
 	if (mode != CALL_ENTRY && !access_allows(filter)) {
 		denial_log_script(filter);
-		review_refuse(filter,
+		review_refuse(filter, access_denial() ?:
 			      "NOPERM this user has no permissions to run this command in a script or to access its keys");
 		return;
 	}
@@ -49,4 +49,8 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 	else if (script && command_varies(command, run.rules))
 		review_refuse_in_script(filter);
 	review_nested(filter);
+	if (script)
+		access_allow_rewritten(filter, command);
+	if (mode == CALL_ENTRY && command->runs_others && !filter_has(filter, 0, "paxos.error"))
+		access_begin_script();
 }
