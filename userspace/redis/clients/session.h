@@ -27,6 +27,7 @@ struct session {
 	bool broken;		/* something was refused: nothing will be done */
 	bool undelivered;	/* its last command has not reached the wrapper */
 	bool writes, grows;	/* one of its commands may */
+	bool scripts;		/* it has one */
 	int database;		/* before */
 	struct bytes asked;	/* all commands, as the client sent them */
 	struct queued queued;

@@ -17,6 +17,7 @@
 #include "../log/entry.h"
 #include "memory.h"
 #include "../log/read.h"
+#include "../log/rules.h"
 #include "../log/run.h"
 #include "../server/clock.h"
 #include "../log/turn.h"
@@ -56,6 +57,7 @@ void transaction_end(struct session *session)
 	session->broken = false;
 	session->writes = false;
 	session->grows = false;
+	session->scripts = false;
 }
 
 void transaction_break(struct session *session)
@@ -256,7 +258,8 @@ static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
 {
 	struct exec *exec = must(calloc(1, sizeof(*exec)));
 
-	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0));
+	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0) |
+				   (session->scripts ? rules_script_flag() : 0));
 	access_put(&exec->head, ctx);
 	exec->queued = session->queued;
 	session->queued = (struct queued){ 0 };
@@ -314,6 +317,7 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 	entry_pack(ctx, argv, argc, &session->asked);
 	if (session->tracks && (command->class == COMMAND_READ || command->runs_others))
 		tracking_collect(&session->read_keys, argv, argc);
+	session->scripts |= command->runs_others;
 	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);
 	session->writes |= argc > 1 && command_may_write(command, argv[0], argv[1]);
 	return redis.answer_status(ctx, "QUEUED");

@@ -14,6 +14,7 @@
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../clients/command.h"
+#include "../expiry/remaining.h"
 #include "../expiry/tracker.h"
 #include "deadline.h"
 #include "fields.h"
@@ -320,7 +321,7 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 {
 	const struct unit *unit = alike_unit(argv[1]) ?: &units[UNITS - 1];
 	struct redis_key *key;
-	int64_t at;
+	int64_t at, left;
 
 	key = redis.open_key(ctx, argv[2], REDIS_READ | REDIS_NO_TOUCH);
 	if (!key)
@@ -329,11 +330,12 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	redis.close_key(key);
 	if (at == REDIS_NO_EXPIRE)
 		return redis.answer_integer(ctx, -1);
+	left = call_mode == CALL_SCRIPT ? remaining_ms(at) : -1;
 	/* The most distant times are stored unshifted. */
 	if (at < INT64_MAX / 2 + DEADLINE_SHIFT || (run.rules < 2 && call_mode != CALL_READ))
 		at -= DEADLINE_SHIFT;
 	if (unit->from_now)
-		at = alike_left(at);
+		at = left < 0 ? alike_left(at) : left;
 	return redis.answer_integer(ctx, unit->seconds ? at / 1000 + (at % 1000 >= 500) : at);
 }
 
@@ -369,4 +371,5 @@ void alike_open(void)
 	command_add("paxos.ttl", 3, answer_ttl, "readonly", 2);
 	command_add("paxos.time", 2, answer_time, "", 0);
 	fields_open();
+	remaining_open();
 }

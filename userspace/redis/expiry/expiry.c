@@ -226,37 +226,16 @@ static void expire_named(int database, const char *name, size_t size, int64_t by
 		propose_all(database, TRACKED_KEYS, &countdown, 1);
 }
 
-/* Reads @count blocks. */
-static void expire_blocks(struct reader *reader, int database, uint32_t count, int64_t by)
+struct overdue {
+	int database;
+	int64_t by;
+};
+
+static void expire_argument(int database, const char *name, size_t size, void *user)
 {
-	while (count--) {
-		size_t size;
-		const char *name = read_block(reader, &size);
+	const struct overdue *overdue = user;
 
-		expire_named(database, name, size, by);
-	}
-}
-
-static void expire_operands(const struct bytes *operation, int database, int64_t by)
-{
-	struct reader reader = { .at = operation->at, .left = operation->size };
-	uint32_t kind = read_u32(&reader) & OPERATION_KIND, commands = 1;
-	size_t size;
-
-	if (kind != OPERATION_COMMAND && kind != OPERATION_EXEC)
-		return;
-	read_block(&reader, &size);
-	if (kind == OPERATION_EXEC) {
-		for (uint32_t watched = read_u32(&reader); watched; watched--) {
-			read_bytes(&reader, ENTRY_WATCH_HEAD + sizeof(uint32_t));
-			expire_blocks(&reader, database, 1, by);
-		}
-		commands = read_u32(&reader);
-	}
-	while (commands--) {
-		read_u32(&reader);	/* its own database */
-		expire_blocks(&reader, database, read_u32(&reader), by);
-	}
+	expire_named(overdue->database, name, size, overdue->by);
 }
 
 void expiry_before_write(const struct bytes *operation)
@@ -265,7 +244,8 @@ void expiry_before_write(const struct bytes *operation)
 
 	for (int database = 0; expiry.earliest <= now && database < tracker_databases(); database++)
 		if (countdowns_earliest(tracker_set(database, TRACKED_KEYS)) <= now)
-			expire_operands(operation, database, now);
+			entry_visit_arguments(operation, expire_argument,
+					      &(struct overdue){ database, now });
 }
 
 /* The earliest end among the fields, and the keys that this read may see without naming them. */

@@ -15,6 +15,7 @@
 #include "../log/run.h"
 #include "../server/call.h"
 #include "expiry.h"
+#include "remaining.h"
 #include "saved.h"
 #include "timeline.h"
 #include "tracker.h"
@@ -187,6 +188,8 @@ static void track(int database, struct redis_string *key, struct redis_string *f
 		start(database, key, field, saved_end(stored));
 	} else {
 		changes_ttl(database, key, stored);
+		if (origin == ORIGIN_SET && !field)
+			remaining_note(stored);
 		start(database, key, field,
 		      origin == ORIGIN_MOVED ? when_moved(field, stored) : when_set(stored));
 	}

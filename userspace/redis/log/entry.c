@@ -40,6 +40,36 @@ bool entry_pack(struct redis_ctx *ctx, struct redis_string **argv, int argc, str
 	return true;
 }
 
+void entry_visit_arguments(const struct bytes *operation,
+			   void (*visit)(int database, const char *text, size_t size, void *user),
+			   void *user)
+{
+	struct reader reader = { .at = operation->at, .left = operation->size };
+	uint32_t kind = read_u32(&reader) & OPERATION_KIND, commands = 1, database;
+	const char *text;
+	size_t size;
+
+	if (kind != OPERATION_COMMAND && kind != OPERATION_EXEC)
+		return;
+	read_block(&reader, &size);
+	if (kind == OPERATION_EXEC) {
+		for (uint32_t watched = read_u32(&reader); watched; watched--) {
+			read_bytes(&reader, ENTRY_WATCH_HEAD);
+			database = read_u32(&reader);
+			text = read_block(&reader, &size);
+			visit(database, text, size, user);
+		}
+		commands = read_u32(&reader);
+	}
+	while (commands--) {
+		database = read_u32(&reader);
+		for (uint32_t words = read_u32(&reader); words; words--) {
+			text = read_block(&reader, &size);
+			visit(database, text, size, user);
+		}
+	}
+}
+
 void entry_free_command(struct entry_command *command)
 {
 	for (int i = 0; i < command->argc; i++)

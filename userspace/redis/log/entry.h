@@ -29,6 +29,8 @@ enum operation {
 	OPERATION_RULES_3 = 1 << 10,
 	OPERATION_RULES_4 = 1 << 11,
 	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4,
+	/* Since rules 4: it may have a script, and has measured TTLs: see expiry/remaining.h. */
+	OPERATION_TTLS = 1 << 12,
 	/* It ends with a profile: see profile.h. */
 	OPERATION_PROFILE = 1 << 15,
 };
@@ -39,6 +41,11 @@ enum operation {
 void entry_put_command(struct bytes *bytes, int database, struct redis_string **argv, int argc);
 /* For the pack hook of struct command: appends it as it is, and returns true. */
 bool entry_pack(struct redis_ctx *ctx, struct redis_string **argv, int argc, struct bytes *bytes);
+
+/* Visits every argument and watched key of an operation that this host has made. */
+void entry_visit_arguments(const struct bytes *operation,
+			   void (*visit)(int database, const char *text, size_t size, void *user),
+			   void *user);
 
 /* The strings are the caller's. */
 struct entry_command {

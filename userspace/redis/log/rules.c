@@ -81,6 +81,11 @@ uint32_t rules_flags(void)
 	return flags_of(rules.version);
 }
 
+uint32_t rules_script_flag(void)
+{
+	return rules.version >= 4 ? OPERATION_TTLS : 0;
+}
+
 /* Module 0.2.0 does not state its version in hellos and snapshots, so 0 means 2. */
 static void finalize(unsigned int version)
 {

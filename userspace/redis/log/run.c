@@ -34,6 +34,7 @@
 #include "../clients/transaction.h"
 #include "../clients/waiting.h"
 #include "../commands/stuck.h"
+#include "../expiry/remaining.h"
 
 struct run run;
 
@@ -93,8 +94,10 @@ static void run_operation(struct client *client, struct reader *reader)
 	run.full = operation & OPERATION_FULL;
 	rules_note_operation(operation);
 	profile_begin(operation, reader);
+	remaining_begin(operation, reader);
 	order_begin();
-	switch (operation & ~(OPERATION_FULL | OPERATION_RULES | OPERATION_PROFILE)) {
+	switch (operation & ~(OPERATION_FULL | OPERATION_RULES | OPERATION_TTLS |
+			      OPERATION_PROFILE)) {
 	case OPERATION_COMMAND:
 		run_one(client, reader);
 		return;
