@@ -87,7 +87,7 @@ bool command_may_write(const struct command *command, const struct redis_string 
 {
 	/* To load a script changes no data. */
 	return command->class == COMMAND_WRITE && strcmp(command->name, "script") &&
-	       !(command->runs_others && script_reads(name, first));
+	       !(command->runs_others && first && script_reads(name, first));
 }
 
 struct command *command_named(const char *name)

@@ -89,7 +89,7 @@ bool command_joins(const struct command *command);
 bool command_fits(const struct command *command, int words);
 /* It may add to the data, with @first after its name. */
 bool command_may_grow(const struct command *command, const struct redis_string *first);
-/* @name and @first begin it. */
+/* @name and @first begin it.  @first is NULL if it has no arguments. */
 bool command_may_write(const struct command *command, const struct redis_string *name,
 		       const struct redis_string *first);
 /* After another module was loaded or unloaded. */

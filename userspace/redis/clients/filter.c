@@ -61,8 +61,7 @@ static bool may_write(struct redis_filter *filter, const struct command *command
 		return session && session->writes;
 	if (pipelines_is_batch(command))
 		return pipelines_batch_writes(filter);
-	return command && redis.filter_count(filter) > 1 &&
-	       command_fits(command, redis.filter_count(filter)) &&
+	return command && command_fits(command, redis.filter_count(filter)) &&
 	       command_may_write(command, redis.filter_get(filter, 0), redis.filter_get(filter, 1));
 }
 

@@ -319,7 +319,7 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 		tracking_collect(&session->read_keys, argv, argc);
 	session->scripts |= command->runs_others;
 	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);
-	session->writes |= argc > 1 && command_may_write(command, argv[0], argv[1]);
+	session->writes |= command_may_write(command, argv[0], argc > 1 ? argv[1] : NULL);
 	return redis.answer_status(ctx, "QUEUED");
 }
 

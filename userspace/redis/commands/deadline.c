@@ -7,6 +7,7 @@
  * has none if the same time was set again after that slot, because that starts a new countdown.
  */
 #include "../clients/changes.h"
+#include "../expiry/tracker.h"
 #include "../log/run.h"
 #include "../server/call.h"
 #include "../stats.h"
@@ -59,7 +60,7 @@ void deadline_is_over(const struct redis_string *key)
 }
 
 /* One that is over is stored as the earliest there is. */
-void deadline_settle(int database)
+static void settle_in(int database)
 {
 	struct reader reader = { .at = over.at, .left = over.size };
 
@@ -71,8 +72,22 @@ void deadline_settle(int database)
 		expire(database, name, DEADLINE_SHIFT + 1);
 		redis.free_string(NULL, name);
 	}
-	if (over.size)
-		bytes_free(&over);
+}
+
+/* A script may have selected any database. */
+void deadline_settle(int database)
+{
+	int selected;
+
+	if (!over.size)
+		return;
+	selected = redis.selected_db(call_ctx);
+	if (run.rules < 4)
+		settle_in(database);
+	for (int i = 0; run.rules >= 4 && i < tracker_databases(); i++)
+		settle_in(i);
+	redis.select_db(call_ctx, selected);
+	bytes_free(&over);
 }
 
 static bool is_outdated(struct reader *reader, int database, const struct redis_string *key,

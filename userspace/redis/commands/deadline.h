@@ -20,7 +20,7 @@
 int64_t deadline_stored(int64_t at);
 /* The command under way gives @key a time that is over: it goes when that is done. */
 void deadline_is_over(const struct redis_string *key);
-/* The command in @database is done. */
+/* The command is done.  Since rules 4, so is each call of a script, and @database is ignored. */
 void deadline_settle(int database);
 
 /* The stored time of a key, or of its @field if that is not NULL.  0 if there is none. */

@@ -5,6 +5,7 @@
 #include "../clients/memory.h"
 #include "../log/run.h"
 #include "../migrate/import.h"
+#include "deadline.h"
 #include "review.h"
 #include "rewrite.h"
 
@@ -22,6 +23,8 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 
 	wrote &= script;
 	for_script = script;
+	if (script && run.rules >= 4)
+		deadline_settle(0);
 	if (mode != CALL_READ && !review_call(filter, command, script))
 		return;
 	if (!command || import_excludes(filter, command, mode != CALL_READ))

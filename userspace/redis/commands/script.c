@@ -50,6 +50,25 @@ static void seed(void)
 				    (long long)(mixed >> 33)));
 }
 
+/* A script may have changed the settings of cjson, which outlive it, and are in no snapshot. */
+static bool cjson_changed;
+
+static void reset_cjson(void)
+{
+	static const char reset[] =
+		"cjson.encode_sparse_array(false, 2, 10) cjson.encode_max_depth(1000) "
+		"cjson.decode_max_depth(1000) cjson.encode_number_precision(14) "
+		"cjson.encode_keep_buffer(true) cjson.encode_invalid_numbers(false) "
+		"cjson.decode_invalid_numbers(true) "
+		"if cjson.decode_array_with_array_mt then "
+		"cjson.decode_array_with_array_mt(false) end";
+
+	if (!cjson_changed || run.rules < 4)
+		return;
+	cjson_changed = false;
+	redis.free_reply(call_plain(call_ctx, "EVAL", "Ecc", reset, "0"));
+}
+
 /* False for a read that runs on this host alone. */
 static bool is_from_log(void)
 {
@@ -91,6 +110,8 @@ static void start(struct redis_filter *filter, const char *command, struct scrip
 	/* Seeding costs as much as a short script. */
 	if (script->draws)
 		seed();
+	reset_cjson();
+	cjson_changed |= script->configures;
 	stuck_note(filter);
 }
 
@@ -155,14 +176,23 @@ static void on_evalsha_ro(struct redis_filter *filter)
 		return;
 	}
 	script = redis.filter_count(filter) < 3 ? NULL : loaded(redis.filter_get(filter, 1));
-	if (script)
-		replace(filter, "EVAL_RO", &script->text);
+	if (!script)
+		return;
+	replace(filter, "EVAL_RO", &script->text);
+	cjson_changed |= script->configures;
 }
 
 static void on_eval_ro(struct redis_filter *filter)
 {
-	if (is_from_log() && run.rules >= 2)
+	const char *text;
+	size_t size;
+
+	if (is_from_log() && run.rules >= 2) {
 		on_eval(filter);
+	} else if (redis.filter_count(filter) > 1) {
+		text = redis.text(redis.filter_get(filter, 1), &size);
+		cjson_changed |= texts_configures(text, size);
+	}
 }
 
 static void on_function_ro(struct redis_filter *filter)

@@ -85,7 +85,7 @@ static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int 
 		star = argv[at];
 		argv[at] = string_from(formatted("%llu-*", now));
 	}
-	reply = call_plain(ctx, "XADD", "Ev", argv + 2, (size_t)argc - 2);
+	reply = call_plain(ctx, "XADD", run.rules >= 4 ? "E0v" : "Ev", argv + 2, (size_t)argc - 2);
 	if (star) {
 		redis.free_string(NULL, argv[at]);
 		argv[at] = star;

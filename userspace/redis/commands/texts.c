@@ -88,6 +88,21 @@ static void drop(bool all)
 	table.recent_bytes = 0;
 }
 
+/* The settings are named like encode_max_depth and decode_invalid_numbers. */
+bool texts_configures(const char *text, size_t size)
+{
+	static const char *const stems[] = {
+		"code_array", "code_invalid", "code_keep", "code_max", "code_number", "code_sparse",
+	};
+
+	if (!memmem(text, size, "code_", strlen("code_")))
+		return false;
+	for (size_t i = 0; i < sizeof(stems) / sizeof(stems[0]); i++)
+		if (memmem(text, size, stems[i], strlen(stems[i])))
+			return true;
+	return false;
+}
+
 static struct script *add(const char *text, size_t size, size_t limit)
 {
 	struct script *script, **bucket;
@@ -104,6 +119,7 @@ static struct script *add(const char *text, size_t size, size_t limit)
 	bytes_put(&script->text, text, size);
 	/* With "load" it may run any other text. */
 	script->draws = memmem(text, size, "random", 6) || memmem(text, size, "load", 4);
+	script->configures = texts_configures(text, size);
 	bucket = bucket_of(name);
 	script->next = *bucket;
 	*bucket = script;

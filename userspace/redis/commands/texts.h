@@ -15,6 +15,7 @@ struct script {
 
 	/* Derived from @text. */
 	bool draws;		/* it may call math.random() */
+	bool configures;	/* it may change a setting of cjson */
 	bool prepared;		/* @limited is valid */
 	struct bytes limited;	/* see steps.h; empty if @text is run as it is */
 
@@ -29,6 +30,8 @@ struct script *texts_learn(const char *text, size_t size);
 /* Marks @script as loaded and recent.  Other scripts may be freed. */
 void texts_use(struct script *script);
 void texts_flush(void);
+/* For struct script. */
+bool texts_configures(const char *text, size_t size);
 /* Loads @text into the server's own cache.  False if it does not compile. */
 bool texts_compile(const struct bytes *text);
 
