@@ -70,7 +70,7 @@ redis_tests_of() { # server
 		return
 	}
 	case $1 in
-	*-newest) tests+=(scripts cases pipelines versions restarts states) ;;&
+	*-newest) tests+=(scripts cases pipelines versions restarts states batches caching permissions) ;;&
 	redis-*) tests+=(fields) ;;&
 	redis-trixie) tests+=("clocks --fields") ;;
 	esac
@@ -88,8 +88,8 @@ tier_redis-servers() {
 		redis_tests_of $server || status=1
 	done
 	newer=$(redis_program redis-trixie) &&
-		NEWER_SERVER=$newer tests/redis/run transfers upgrade "verdicts --locale" \
-			"differential "{2,3}" $(sized 2000 5000)" && return $status
+		NEWER_SERVER=$newer tests/redis/run transfers upgrade "upgrade 22fbbf82 3" \
+			"verdicts --locale" "differential "{2,3}" $(sized 2000 5000)" && return $status
 }
 
 tier_redis-suites() {
