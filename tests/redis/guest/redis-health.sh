@@ -62,7 +62,8 @@ ok "a deleted snapshot is saved again" deleted_snapshot_returns
 propose_crash() {
 	printf '%b' 'PXR1\1\0\0\0' '\1\0\0\0\0\0\0\0' '\1\0\0\0\0\0\0\0' '\0\0\0\0\0\0\0\0' \
 		'\1\0\0\0\0\0\0\0' '\045\0\0\0' '\1\0\0\0\0\0\0\0' '\0\0\0\0\2\0\0\0' \
-		'\5\0\0\0DEBUG' '\010\0\0\0SEGFAULT' | px 1 propose kv
+		'\5\0\0\0DEBUG' '\010\0\0\0SEGFAULT' >/tmp/crash &&
+		px 1 propose kv --file /tmp/crash
 }
 
 both_crash() { comes_true 30 is_gone "$(pid_of 1)" && comes_true 30 is_gone "$(pid_of 2)"; }
