@@ -12,6 +12,8 @@
 #include "log/log.h"
 #include "log/rules.h"
 #include "log/run.h"
+#include "log/series.h"
+#include "server/version.h"
 #include "migrate/import.h"
 #include "snapshot/guard.h"
 #include "snapshot/snapshot.h"
@@ -60,6 +62,8 @@ static void tell(struct redis_info *info, int crash)
 	vote_info(info);
 	redis.info_integer(info, "rules", rules_finalized() ? 2 : 1);
 	redis.info_integer(info, "rules_version", rules_version());
+	redis.info_text(info, "server_series", version_series_name(version_series()).text);
+	redis.info_text(info, "group_series", version_series_name(series.group).text);
 }
 
 void info_open(void)

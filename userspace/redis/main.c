@@ -49,6 +49,8 @@
 #include "log/replay.h"
 #include "log/rules.h"
 #include "log/run.h"
+#include "log/series.h"
+#include "log/switch.h"
 #include "snapshot/saving.h"
 #include "commands/script.h"
 #include "clients/session.h"
@@ -271,6 +273,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	sync_open();
 	debug_open();
 	rules_open();
+	series_open();
+	switch_open();
 	import_open();
 	check_open(options.check_ms);
 	health_open();

@@ -187,6 +187,22 @@ class Servers:
                 time.sleep(0.05)
         raise RuntimeError(f"server {node} does not start:\n{self.output(node)}")
 
+    def restart_as(self, node, program=None, version=None, save=True):
+        """Restart one server with another program, or as if it had a version such as "redis 7.2.0"."""
+        if node in self.process:
+            if save:
+                self.client(node).save()
+            self.kill(node)
+        before = self.program, self.module
+        self.program = program or self.program
+        if version:
+            self.module = os.path.join(self.folder, "fakeversion.so")
+            if not os.path.exists(self.module):
+                subprocess.run(["cc", "-shared", "-fPIC", "-o", self.module, f"{HERE}/fakeversion.c"], check=True)
+            os.environ.update(FAKE_MODULE=MODULE, FAKE_SERVER=version)
+        self.start(node)
+        self.program, self.module = before
+
     def output(self, node):
         with open(self.place(node, "output")) as output:
             return "".join(output.readlines()[-20:])
@@ -216,6 +232,14 @@ class Servers:
     def number(self, name):
         path = pathlib.Path(self.folder, "log", name)
         return path.stat().st_size if path.exists() else None
+
+    def write_as_released(self):
+        """Append an entry of module 0.1.0, so that the group keeps rules 1 until it is finalized."""
+        words = b"".join(struct.pack("<I", len(word)) + word for word in (b"SET", b"old", b"1"))
+        operation = struct.pack("<IIII", 1, 0, 0, 3) + words
+        entry = b"PXR1" + struct.pack("<IQQqIII", 1, 7, 1, 1, 1, 0, len(operation)) + operation
+        with pathlib.Path(self.folder, "log", "log").open("ab") as log:
+            log.write(struct.pack("<I", len(entry)) + entry)
 
     def operations(self):
         """Return the log's operations, apart from the divergence checks that a timer adds."""

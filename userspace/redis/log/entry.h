@@ -20,6 +20,7 @@ enum operation {
 	OPERATION_EXPIRE = 3,	/* a database, a stored time and a key */
 	OPERATION_EXPIRE_FIELDS = 4,	/* the same, and the names of fields */
 	OPERATION_CHECK = 16,	/* a token, flags and keys to compare: divergence/check.c */
+	OPERATION_SWITCH = 17,	/* since rules 4, the group's new series: series.c */
 	OPERATION_KIND = 0xff,
 
 	/* Besides: where it comes from memory is short, so scripts may not add to the data. */
@@ -34,6 +35,10 @@ enum operation {
 	/* It ends with a profile: see profile.h. */
 	OPERATION_PROFILE = 1 << 15,
 };
+
+/* Since rules 4, the upper half of that word is the version_series() of its proposer. */
+#define OPERATION_SERIES_SHIFT 16
+#define OPERATION_SERIES (~0u << OPERATION_SERIES_SHIFT)
 
 /* The bytes before the database and the name of a watched key: see watches_put(). */
 #define ENTRY_WATCH_HEAD 16

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Dispatches the messages of the kernel's channel. */
 #include <stdlib.h>
+#include <string.h>
 
+#include "../../lib/health.h"
 #include "../../lib/log/reader.h"
 #include "../../lib/log/session.h"
 #include "../server/host.h"
@@ -48,4 +50,13 @@ bool peers_include(const struct ipc_status *status, long long node)
 		if (status->peer[i].node == node)
 			return true;
 	return false;
+}
+
+bool peers_is_tie_breaker(const struct ipc_peer *peer)
+{
+	for (unsigned int i = 0; i < peer->claims + peer->unclaimed; i++)
+		if (!strcmp(peer->claim[i].name, LOG_CLAIM_NAME) &&
+		    (i < peer->claims || peer->claim[i].reported))
+			return false;
+	return peer->never_lead && peer->reports && peer_is_up(peer);
 }

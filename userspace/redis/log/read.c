@@ -21,6 +21,7 @@
 #include "log.h"
 #include "read.h"
 #include "run.h"
+#include "series.h"
 #include "turn.h"
 
 bool read_local;
@@ -116,6 +117,9 @@ void read_flush(void)
 	if (away_overdue()) {
 		move(&fresh, &asked);
 		read_denied(away_reason());
+	} else if (series_reason() && !away()) {
+		move(&fresh, &asked);
+		read_denied(series_reason());
 	} else if (guard_verified()) {
 		move(&fresh, &asked);
 		log_barrier();

@@ -12,14 +12,12 @@
  * but a tie-breaker has been heard from.  Every other step ends the possibility of a rollback, so
  * the administrator takes it.
  */
-#include <string.h>
-
-#include "../../lib/health.h"
 #include "../clients/command.h"
 #include "../clients/request.h"
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../server/timer.h"
+#include "../server/version.h"
 #include "../snapshot/extra.h"
 #include "../snapshot/guard.h"
 #include "entry.h"
@@ -27,6 +25,7 @@
 #include "peers.h"
 #include "rules.h"
 #include "run.h"
+#include "switch.h"
 
 #define HELLO_MAGIC 0x31485850	/* "PXH1" */
 #define HELLO_MS 500
@@ -73,7 +72,7 @@ bool rules_finalized(void)
 static uint32_t flags_of(unsigned int version)
 {
 	return (version >= 2 ? OPERATION_RULES_2 : 0) | (version >= 3 ? OPERATION_RULES_3 : 0) |
-	       (version >= 4 ? OPERATION_RULES_4 : 0);
+	       (version >= 4 ? OPERATION_RULES_4 | version_series() << OPERATION_SERIES_SHIFT : 0);
 }
 
 uint32_t rules_flags(void)
@@ -130,16 +129,6 @@ static struct member *member_of(uint16_t node)
 	return oldest;
 }
 
-/* A member that never leads, and whose node knows of no Redis server. */
-static bool is_tie_breaker(const struct ipc_peer *peer)
-{
-	for (unsigned int i = 0; i < peer->claims + peer->unclaimed; i++)
-		if (!strcmp(peer->claim[i].name, LOG_CLAIM_NAME) &&
-		    (i < peer->claims || peer->claim[i].reported))
-			return false;
-	return peer->never_lead && peer->reports && peer_is_up(peer);
-}
-
 static struct census take_census(const struct ipc_status *status)
 {
 	struct census census = { .newest = RULES_NEWEST };
@@ -149,7 +138,7 @@ static struct census take_census(const struct ipc_status *status)
 
 		if (member->node != status->peer[i].node ||
 		    clock_steady_ms() - member->heard_ms > HEARD_MS) {
-			if (!census.silent && !is_tie_breaker(&status->peer[i]))
+			if (!census.silent && !peers_is_tie_breaker(&status->peer[i]))
 				census.silent = status->peer[i].node;
 			continue;
 		}
@@ -183,6 +172,8 @@ static void say_hello(uint16_t node)
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
 		write_u32(hello + i * sizeof(words[0]), words[i]);
+	/* A peer that counts this hello must also know this server's series. */
+	switch_announce();
 	peers_send(node, hello, sizeof(hello));
 }
 
@@ -240,6 +231,10 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 		return answer_errorf(ctx,
 				     "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
 				     census.silent);
+	if (version >= 4 && rules.version < 4 && switch_node_of_other_series())
+		return answer_errorf(ctx,
+				     "ERR paxos: node %u has another server series, and would stop serving: install the same one on all hosts first",
+				     switch_node_of_other_series());
 	bytes_put_u32(&operation, OPERATION_COMMAND | flags_of(version));
 	bytes_put_u32(&operation, 0);
 	entry_put_command(&operation, 0, argv, 1);

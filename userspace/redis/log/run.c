@@ -28,6 +28,7 @@
 #include "replay.h"
 #include "rules.h"
 #include "run.h"
+#include "series.h"
 #include "sets.h"
 #include "write.h"
 #include "../snapshot/source.h"
@@ -93,11 +94,19 @@ static void run_operation(struct client *client, struct reader *reader)
 
 	run.full = operation & OPERATION_FULL;
 	rules_note_operation(operation);
+	if ((operation & OPERATION_KIND) == OPERATION_SWITCH) {
+		series_run_switch(client, operation, reader);
+		return;
+	}
+	if (!series_begin(operation)) {
+		client_refuse(client, "TRYAGAIN nothing was changed: the group uses another server");
+		return;
+	}
 	profile_begin(operation, reader);
 	remaining_begin(operation, reader);
 	order_begin();
 	switch (operation & ~(OPERATION_FULL | OPERATION_RULES | OPERATION_TTLS |
-			      OPERATION_PROFILE)) {
+			      OPERATION_PROFILE | OPERATION_SERIES)) {
 	case OPERATION_COMMAND:
 		run_one(client, reader);
 		return;
@@ -157,6 +166,8 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 	bool ours = entry_is_ours(value, size, &head);
 	struct batch batch;
 
+	if (!series_admits(slot, value, size))
+		return;
 	report_applying(slot, 0);
 	run.slot = slot;
 	run.applying = true;

@@ -16,6 +16,7 @@
 #include "profile.h"
 #include "rules.h"
 #include "run.h"
+#include "series.h"
 #include "sets.h"
 
 #define SETS_MAX 128		/* their keys stay in the CPU's cache until the TTLs are set */
@@ -93,8 +94,8 @@ static bool read_operation(struct reader *reader, struct set *set)
 
 	operation.at = (const unsigned char *)read_block(reader, &operation.left);
 	set->operation = operation.at ? read_u32(&operation) : 0;
-	return (set->operation & ~(OPERATION_RULES | OPERATION_PROFILE)) == OPERATION_COMMAND &&
-	       !read_u32(&operation) && read_set(&operation, set);
+	return (set->operation & ~(OPERATION_RULES | OPERATION_PROFILE | OPERATION_SERIES)) ==
+	       OPERATION_COMMAND && !read_u32(&operation) && read_set(&operation, set);
 }
 
 static bool is_alike(const struct set *a, const struct set *b)
@@ -165,6 +166,8 @@ uint32_t sets_run(struct reader *reader, uint32_t most, bool in_exec)
 			break;
 	}
 	if (count < (in_exec ? SETS_MIN_IN_EXEC : SETS_MIN) || !is_usable())
+		return 0;
+	if (!in_exec && !series_begin(sets->operation))
 		return 0;
 	if (!in_exec)
 		rules_note_operation(sets->operation);

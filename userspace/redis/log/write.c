@@ -63,6 +63,15 @@ void write_add(struct client *client, struct bytes *operation)
 		client_refuse(client, "ERR paxos: the command is too large for the log");
 }
 
+void write_now(struct client *client, struct bytes *operation)
+{
+	if (guard_reason())
+		outbox_refuse_unsent(&write_outbox, true, -EAGAIN, guard_reason());
+	write_add(client, operation);
+	write_outbox.progress_us = now_us();
+	outbox_flush(&write_outbox);
+}
+
 void write_flush(void)
 {
 	if (!write_outbox.first)

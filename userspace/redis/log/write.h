@@ -12,6 +12,8 @@ extern struct outbox write_outbox;
 const char *write_open(void);
 /* Takes @operation.  @client waits for its result, and may be NULL. */
 void write_add(struct client *client, struct bytes *operation);
+/* The same, and proposes it at once, even while other writes are refused. */
+void write_now(struct client *client, struct bytes *operation);
 /* Proposes the queued operations: at the end of each event-loop iteration. */
 void write_flush(void);
 /* Slots will be skipped, so the outcome of every proposed operation is unknown. */

@@ -8,6 +8,7 @@
 #define FOOTER_BYTES 10		/* of a payload: the RDB version and a checksum */
 #define LAST_SHARED 11		/* after this one, the formats of Redis and Valkey differ */
 #define FIRST_VALKEY 80
+#define SERIES_VALKEY 0x8000
 
 /* Before raising these, review the server's new commands, RDB types and internal functions. */
 #define NEWEST_REDIS VERSION(8, 8, 255)
@@ -18,22 +19,36 @@ bool version_is_supported(void)
 	return redis.server_version() <= (redis.valkey ? NEWEST_VALKEY : NEWEST_REDIS);
 }
 
+uint32_t version_series(void)
+{
+	return (redis.valkey ? SERIES_VALKEY : 0) | redis.server_version() >> 8;
+}
+
+struct series_name version_series_name(uint32_t series)
+{
+	struct series_name name = { "" };
+
+	if (series)
+		snprintf(name.text, sizeof(name.text), "%s-%u.%u",
+			 series & SERIES_VALKEY ? "valkey" : "redis", series >> 8 & 0x7f,
+			 series & 0xff);
+	return name;
+}
+
 /* All hosts execute the same entries, so an entry that crashes a server crashes all of them. */
 const char *version_refusal(bool (*allows)(const char *name))
 {
 	int version = redis.server_version(), newest = redis.valkey ? NEWEST_VALKEY : NEWEST_REDIS;
-	char series[32];
+	struct series_name series = version_series_name(version_series());
 
 	/* Earlier servers lack a function of the API. */
 	if (version < VERSION(7, 0, 8))
 		return "Redis 7.0.6 and 7.0.7 corrupt memory when a module adds arguments to a script's command (redis#11652): "
 		       VERSION_REQUIRED;
-	snprintf(series, sizeof(series), "%s-%d.%d", redis.valkey ? "valkey" : "redis",
-		 version >> 16, version >> 8 & 0xff);
-	if (version <= newest || allows(series))
+	if (version <= newest || allows(series.text))
 		return NULL;
 	return formatted("this module supports servers up to version %d.%d, and a later one could crash or diverge on every host: upgrade the module, or accept the risk with the module arguments \"allow %s\"",
-			 newest >> 16, newest >> 8 & 0xff, series);
+			 newest >> 16, newest >> 8 & 0xff, series.text);
 }
 
 unsigned int version_of_payload(const char *payload, size_t size)

@@ -5,11 +5,20 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 /* As redis.server_version() returns it. */
 #define VERSION(major, minor, patch) ((major) << 16 | (minor) << 8 | (patch))
 #define VERSION_REQUIRED "Redis 7.0.8 or later is required"
 
+struct series_name {
+	char text[16];
+};
+
+/* This server's product and the first two numbers of its version, in 16 bits. */
+uint32_t version_series(void);
+/* Such as "redis-7.0"; empty for 0. */
+struct series_name version_series_name(uint32_t series);
 /* False if the server is from a later release series than any that was reviewed and tested. */
 bool version_is_supported(void);
 /* NULL, or why the module must not run in this server.  @allows: see profile_allows(). */

@@ -14,6 +14,7 @@
 #include "../log/peers.h"
 #include "../log/read.h"
 #include "../log/run.h"
+#include "../log/series.h"
 #include "../log/write.h"
 #include "../migrate/export.h"
 #include "../server/call.h"
@@ -92,7 +93,7 @@ static uint64_t needed_slot(const struct log_status *status)
 /* A snapshot before this slot would make clients see entries a second time. */
 static uint64_t floor_slot(void)
 {
-	return guard_verified() ? run.slot : invalid_slot();
+	return guard_verified() ? larger(run.slot, series_floor()) : invalid_slot();
 }
 
 /* Tells the node that the data through @slot is durable here.  True if it has accepted that. */
@@ -113,12 +114,17 @@ static bool tell_node(const struct log_status *status, uint64_t slot)
 	return !why;
 }
 
-static void resume(void)
+static void finish(void)
 {
 	incoming_close();
 	state.busy = false;
 	state.wanted = 0;
 	state.install_us = 0;
+}
+
+static void resume(void)
+{
+	finish();
 	log_follow(run.slot);
 	/* Their slots were executed by another host. */
 	read_all();
@@ -222,7 +228,13 @@ static bool advance(void)
 	if (!invalid_preserve() || log_check() || log_status(&status))
 		return false;
 	needed = needed_slot(&status);
-	if (guard_verified() && source_of_data()->has_id && tail_reach(run.slot) >= needed &&
+	if (guard_verified() && series_stopped() && !series_floor()) {
+		finish();
+		read_again();
+		return false;
+	}
+	if (guard_verified() && !series_stopped() && source_of_data()->has_id &&
+	    tail_reach(run.slot) >= needed &&
 	    (!status.needs_snapshot || snapshot_slot() >= needed)) {
 		if (status.needs_snapshot && !tell_node(&status, snapshot_slot()))
 			return false;
@@ -251,21 +263,36 @@ static void step(struct redis_ctx *ctx, void *user)
 		timer_restart(&state.timer, more ? 0 : STEP_MS, step);
 }
 
-void away_too_long(void)
+void away_continue(void)
 {
-	if (state.busy)
-		return;
 	state.busy = true;
 	state.since_us = now_us();
 	log_pause();
+	timer_restart(&state.timer, 0, step);
+}
+
+void away_too_long(void)
+{
+	if (state.busy || (guard_verified() && series_stopped() && !series_floor()))
+		return;
 	redis.log(call_ctx, "notice", "paxos: cannot continue from slot %llu: fetching a snapshot",
 		  (unsigned long long)run.slot + 1);
-	timer_restart(&state.timer, 0, step);
+	away_continue();
 }
 
 static void abandon_writes(struct redis_ctx *ctx, void *user)
 {
 	write_abandon();
+}
+
+void away_hold(void)
+{
+	state.replaying = false;
+	log_pause();
+	read_again();
+	timer_start(0, abandon_writes, NULL);
+	if (series_floor())
+		away_too_long();
 }
 
 void away_replace(const char *why, uint64_t slot, const char *trusted)

@@ -7,6 +7,10 @@
 void away_open(void);
 /* The log does not have what follows here any more: a peer's snapshot is fetched and loaded. */
 void away_too_long(void);
+/* The next entry is for another series: applies no more, until a snapshot leads past it. */
+void away_hold(void);
+/* Ends that without a snapshot, if the tail and the log still have the entries. */
+void away_continue(void);
 /*
  * This host's data is wrong.  From now on it is neither served, nor changed by later entries, nor
  * sent to peers, even after a restart.  It is kept for diagnosis, and replaced by a snapshot at

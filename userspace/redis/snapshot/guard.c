@@ -14,6 +14,7 @@
 #include "../log/write.h"
 #include "../log/read.h"
 #include "../log/run.h"
+#include "../log/series.h"
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../server/timer.h"
@@ -50,7 +51,7 @@ bool guard_verified(void)
 const char *guard_reason(void)
 {
 	if (guard.verified)
-		return claim_missing();
+		return series_reason() ?: claim_missing();
 	if (invalid_reason())
 		return invalid_reason();
 	return guard.reason[0] ? guard.reason : GUARD_UNVERIFIED;
@@ -58,7 +59,9 @@ const char *guard_reason(void)
 
 bool guard_overdue(void)
 {
-	return invalid_reason() || (guard.since_ms && clock_steady_ms() - guard.since_ms > HOLD_MS);
+	if (invalid_reason() || (guard.verified && series_reason() && !away()))
+		return true;
+	return guard.since_ms && clock_steady_ms() - guard.since_ms > HOLD_MS;
 }
 
 void guard_trust(uint64_t slot)

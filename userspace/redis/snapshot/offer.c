@@ -14,6 +14,7 @@
 
 #include "../../lib/snapshot/sender.h"
 #include "../log/run.h"
+#include "../log/series.h"
 #include "../server/call.h"
 #include "../server/timer.h"
 #include "away.h"
@@ -43,7 +44,7 @@ static struct {
 
 static bool may_offer(void)
 {
-	return guard_verified() && !away() && source_of_data()->has_id;
+	return guard_verified() && !away() && !series.forcing && source_of_data()->has_id;
 }
 
 void offer_withdraw(void)

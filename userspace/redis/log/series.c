@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Release series differ in how they format numbers, order Lua tables and parse ACL rules, so two of
+ * them must never execute the same entry.
+ *
+ * Since rules 4, each operation names the series of its proposer.  The first one selects the
+ * group's series, and only a switch changes it.  All hosts skip an operation of another series.  A
+ * server of another series stops before the first operation that is not skipped, and continues only
+ * from a snapshot that was saved after a switch to its own.
+ *
+ * Any server can execute a switch, so a switch can be undone until the new series has written.
+ */
+#include <stdio.h>
+
+#include "../../lib/log/outbox.h"
+#include "../server/call.h"
+#include "../server/version.h"
+#include "../snapshot/away.h"
+#include "../snapshot/extra.h"
+#include "entry.h"
+#include "run.h"
+#include "series.h"
+#include "switch.h"
+#include "write.h"
+
+struct series series;
+
+/* The entry that this server has refused. */
+static struct {
+	uint64_t slot;
+	uint32_t series;	/* that executes it */
+} stop;
+
+/* The rest of this entry is skipped, because series_admits() has judged it before its switch. */
+static uint64_t switched;
+
+struct change {
+	uint32_t from, to, flags;
+	uint64_t applied;	/* by its proposer */
+	uint64_t origin;
+};
+
+/* An operation of earlier rules names none, and is for the group's. */
+static uint32_t series_of(uint32_t operation)
+{
+	return operation >> OPERATION_SERIES_SHIFT ?: series.group;
+}
+
+static struct change read_change(uint32_t operation, struct reader *reader)
+{
+	struct change change = { .from = series_of(operation) };
+
+	change.to = read_u32(reader);
+	change.flags = read_u32(reader);
+	change.applied = read_u64(reader);
+	change.origin = read_u64(reader);
+	if (reader->bad)
+		change.to = 0;
+	return change;
+}
+
+/* A server of another series may take over only if it has every write. */
+static bool takes_effect(const struct change *change)
+{
+	return change->to && (change->from == series.group || change->applied >= series.written);
+}
+
+/* The series whose snapshot this host needs instead of executing the operation, or 0. */
+static uint32_t obstacle_in(struct reader operation)
+{
+	uint32_t word = read_u32(&operation), its = series_of(word);
+	struct change change;
+
+	if ((word & OPERATION_KIND) != OPERATION_SWITCH)
+		return its != version_series() && (its == series.group || !series.group) ? its : 0;
+	change = read_change(word, &operation);
+	return change.flags & SWITCH_FORCED && takes_effect(&change) ? change.to : 0;
+}
+
+/* The first part begins with the length of the operation. */
+static uint32_t obstacle_in_first_part(struct reader part)
+{
+	read_u32(&part);
+	return obstacle_in(part);
+}
+
+/* The last part of a long operation to arrive is its first, or finds that one stored. */
+static uint32_t obstacle_in_part(const struct entry_head *head, struct reader part)
+{
+	if (!head->part)
+		return obstacle_in_first_part(part);
+	for (const struct unfinished *value = run.parts.first; value; value = value->next)
+		if (value->origin == head->origin && value->number == head->number - head->part &&
+		    value->part[0].data)
+			return obstacle_in_first_part((struct reader){
+				.at = value->part[0].data, .left = value->part[0].size,
+			});
+	return 0;
+}
+
+static uint32_t find_obstacle(const void *value, size_t size)
+{
+	struct reader reader = { .at = value, .left = size }, operation = { 0 };
+	struct entry_head head;
+	uint32_t obstacle = 0;
+
+	if (series.forcing || !entry_is_ours(value, size, &head))
+		return 0;
+	read_bytes(&reader, ENTRY_HEAD_BYTES);
+	if (head.kind == ENTRY_PART)
+		return obstacle_in_part(&head, reader);
+	while (!obstacle && reader.left && !reader.bad) {
+		operation.at = (const unsigned char *)read_block(&reader, &operation.left);
+		obstacle = operation.at ? obstacle_in(operation) : 0;
+	}
+	return obstacle;
+}
+
+bool series_stopped(void)
+{
+	return stop.slot == run.slot + 1 && !series.forcing;
+}
+
+bool series_admits(uint64_t slot, const void *value, size_t size)
+{
+	uint32_t obstacle;
+
+	if (series_stopped() && slot > stop.slot)
+		return false;
+	obstacle = find_obstacle(value, size);
+	if (!obstacle)
+		return true;
+	stop.slot = slot;
+	stop.series = obstacle;
+	redis.log(call_ctx, "warning", "paxos: stopping before slot %llu: %s",
+		  (unsigned long long)slot, series_reason());
+	away_hold();
+	return false;
+}
+
+bool series_begin(uint32_t operation)
+{
+	uint32_t its = series_of(operation);
+
+	if (its && !series.group) {
+		series.group = its;
+		series.since = run.slot;
+	} else if (its != series.group || switched == run.entries) {
+		return false;
+	}
+	if (its && its != version_series() && !series.forcing)
+		run_stop("is for the server series %s", version_series_name(its).text);
+	series.written = run.slot;
+	return true;
+}
+
+void series_propose(struct client *client, uint32_t to)
+{
+	struct bytes operation = { 0 };
+
+	bytes_put_u32(&operation, OPERATION_SWITCH);
+	bytes_put_u32(&operation, to);
+	bytes_put_u32(&operation, series.forcing ? SWITCH_FORCED : 0);
+	bytes_put_u64(&operation, run_applied());
+	bytes_put_u64(&operation, write_outbox.origin);
+	write_now(client, &operation);
+}
+
+void series_run_switch(struct client *client, uint32_t operation, struct reader *reader)
+{
+	struct change change = read_change(operation, reader);
+
+	if (!takes_effect(&change)) {
+		client_refuse(client, "TRYAGAIN nothing was changed: another host has switched");
+		return;
+	}
+	if (change.to != series.group || change.flags & SWITCH_FORCED) {
+		series.group = change.to;
+		series.since = run.slot;
+		switched = run.entries;
+		redis.log(call_ctx, "notice", "paxos: the group has switched to %s at slot %llu",
+			  version_series_name(change.to).text, (unsigned long long)run.slot);
+		switch_announce();
+	}
+	if (change.flags & SWITCH_FORCED && change.origin == write_outbox.origin)
+		series.forcing = false;
+	client_answer_ok(client);
+}
+
+uint64_t series_floor(void)
+{
+	return series_stopped() ? switch_slot_after(run.slot) : 0;
+}
+
+const char *series_reason(void)
+{
+	static char text[160];
+	uint32_t needed = series_stopped() ? stop.series : series.group;
+
+	if (series.forcing)
+		return "this server is replaying the log for a forced switch";
+	if (!needed || (needed == version_series() && !series_stopped()))
+		return NULL;
+	if (needed == version_series())
+		return "this server needs a snapshot from the host that forced a switch";
+	snprintf(text, sizeof(text),
+		 "standby: the log is for %s, not %s: see UPGRADING in paxos-redis(7)",
+		 version_series_name(needed).text, version_series_name(version_series()).text);
+	return text;
+}
+
+static void save(struct bytes *bytes)
+{
+	bytes_put_u32(bytes, series.group);
+	bytes_put_u64(bytes, series.since);
+	bytes_put_u64(bytes, series.written);
+	bytes_put_u32(bytes, series.forcing);
+}
+
+static void load(struct reader *reader)
+{
+	series.group = read_u32(reader);
+	series.since = read_u64(reader);
+	series.written = read_u64(reader);
+	series.forcing = read_u32(reader);
+	stop.slot = 0;
+}
+
+void series_open(void)
+{
+	static struct extra extra = { .name = "paxos-series", .save = save, .load = load };
+
+	extra_register(&extra);
+}

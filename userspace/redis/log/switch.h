@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The versions of the other servers, and the decision to switch the group to another series. */
+#ifndef PAXOS_REDIS_SWITCH_H
+#define PAXOS_REDIS_SWITCH_H
+
+#include <stdint.h>
+
+void switch_open(void);
+/* Tells the peers this server's version and position. */
+void switch_announce(void);
+/* The slot of a switch to this server's series that a peer has applied, if after @slot; or 0. */
+uint64_t switch_slot_after(uint64_t slot);
+/* A running peer whose server has another series, or 0. */
+unsigned int switch_node_of_other_series(void);
+/* A member whose server was last known to have another version, even in its last digit; or 0. */
+unsigned int switch_node_of_other_version(void);
+
+#endif
