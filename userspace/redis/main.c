@@ -24,7 +24,6 @@
 #include "commands/debug.h"
 #include "commands/digest.h"
 #include "clients/filter.h"
-#include "clients/input.h"
 #include "divergence/check.h"
 #include "failover/health.h"
 #include "failover/sentinel.h"
@@ -142,7 +141,7 @@ static const char *conflict(struct redis_ctx *ctx)
 	if (!*snapshot_file())
 		return "CONFIG must not be renamed: restrict it with an ACL instead";
 	if (!snapshot_can_load())
-		return "DEBUG must not be renamed, because it loads the snapshots of other hosts: "
+		return "DEBUG must not be renamed in this server version, because it loads the snapshots of other hosts: "
 		       "set enable-debug-command no instead";
 	if (flags & REDIS_CTX_AOF)
 		return "appendonly must be no: the log replaces the append-only file";
@@ -153,7 +152,7 @@ static const char *conflict(struct redis_ctx *ctx)
 	if (is_in_use(flags))
 		return "this server has data, blocked clients or a running transaction: "
 		       "load the module at startup, and import the data";
-	return input_refuses_threads(call_number("io-threads"));
+	return NULL;
 }
 
 /* In the first turn of the event loop: then the snapshot is loaded. */

@@ -25,6 +25,7 @@ static struct {
 	int epoll;			/* -1 if input cannot be suspended */
 	struct epoll_event *events;
 	unsigned int capacity, polled, suspended;
+	const char *problem;
 } inputs = { .epoll = -1 };
 
 /* Valkey 9 stops answering a pipeline after it has read more of it from a blocked client. */
@@ -32,7 +33,12 @@ const char *input_refuses_threads(long long threads)
 {
 	if (!redis.valkey || redis.server_version() < VERSION(9, 0, 0) || threads == 1)
 		return NULL;
-	return "io-threads must be 1 in Valkey 9: pipelines would hang";
+	return "pipelines can hang on the normal port: set io-threads 1, and restart Valkey";
+}
+
+const char *input_problem(void)
+{
+	return inputs.problem;
 }
 
 void input_open(void)
@@ -41,6 +47,9 @@ void input_open(void)
 	inputs.unprotect = redis_find_internal("unprotectClient");
 	if (inputs.protect && inputs.unprotect && call_number("io-threads") == 1)
 		inputs.epoll = epoll_create1(EPOLL_CLOEXEC);
+	inputs.problem = input_refuses_threads(call_number("io-threads"));
+	if (inputs.problem)
+		redis.log(call_ctx, "warning", "paxos: %s", inputs.problem);
 	if (inputs.epoll < 0)
 		redis.log(call_ctx, "warning",
 			  "paxos: long pipelines are slow with I/O threads or this server version: send them to the pipeline port (see paxos-redis(7))");

@@ -12,8 +12,10 @@ struct input {
 	bool suspended;
 };
 
-/* NULL, or why this server must not have this value of io-threads. */
+/* NULL, or why this server should not have this value of io-threads. */
 const char *input_refuses_threads(long long threads);
+/* The same for the value with which it has started. */
+const char *input_problem(void);
 void input_open(void);
 void input_suspend(struct redis_ctx *ctx);
 /* Does nothing if the input is not suspended. */

@@ -36,7 +36,7 @@ uint64_t memory_limited_to(void)
 	return memory.limit;
 }
 
-static uint64_t used_memory(void)
+static uint64_t in_use(void)
 {
 	struct redis_reply *reply;
 	const char *text;
@@ -55,7 +55,7 @@ static uint64_t used_memory(void)
 
 bool memory_is_short(void)
 {
-	return memory.limit && used_memory() > memory.limit;
+	return memory.limit && in_use() > memory.limit;
 }
 
 bool memory_admits(const struct command *command, struct redis_string **argv, int argc,
@@ -72,7 +72,7 @@ bool memory_admits(const struct command *command, struct redis_string **argv, in
 	if ((bits || !strcmp(command->name, "setrange")) && argc > 2 &&
 	    !redis.to_integer(argv[2], &offset) && offset > 0)
 		*growth += bits ? offset / 8 : offset;
-	return *growth <= memory.limit && used_memory() <= memory.limit - *growth;
+	return *growth <= memory.limit && in_use() <= memory.limit - *growth;
 }
 
 uint64_t memory_output_limit(void)

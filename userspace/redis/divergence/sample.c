@@ -250,7 +250,7 @@ static uint64_t digest_key(struct reader *sample, uint64_t seed, struct args *sm
 
 const char *sample_obstacle(void)
 {
-	static const char needed[] = "getrange hget lrange sismember xrevrange zrange";
+	static const char needed[] = "debug getrange hget lrange sismember xrevrange zrange";
 
 	for (struct names each = names_in(needed); names_next(&each);)
 		if (command_named(each.name)->absent)

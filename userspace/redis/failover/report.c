@@ -6,6 +6,7 @@
 
 #include "../../lib/clock.h"
 #include "../../lib/log/reporter.h"
+#include "../clients/input.h"
 #include "../log/log.h"
 #include "../log/run.h"
 #include "../snapshot/away.h"
@@ -24,7 +25,9 @@ void report_update(void)
 		.ready = !why && log_following() && run.slot >= log_ready_slot(),
 	};
 
-	snprintf(report.error, sizeof(report.error), "%s", why ?: saving_problem());
+	if (!why)
+		why = saving_problem()[0] ? saving_problem() : input_problem();
+	snprintf(report.error, sizeof(report.error), "%s", why ?: "");
 	reporter_update(&reporter, &report, now_us());
 }
 

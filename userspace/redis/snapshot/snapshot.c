@@ -286,7 +286,7 @@ bool snapshot_rescue(void)
 	return kept && sync_path(".");
 }
 
-bool snapshot_can_load(void)
+static bool has_debug(void)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "DEBUG", "c", "HELP");
 
@@ -294,15 +294,43 @@ bool snapshot_can_load(void)
 	return reply;
 }
 
-void snapshot_load(void)
+static bool load_by_debug(void)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "DEBUG", "Ecc", "RELOAD", "NOSAVE");
+	bool loaded = !reply_is_error(reply);
 
-	if (redis.reply_type(reply) == REDIS_REPLY_ERROR) {
-		redis.log(NULL, "warning", "paxos: cannot load the snapshot; exiting");
-		exit(1);
-	}
 	redis.free_reply(reply);
+	return loaded;
+}
+
+/* DEBUG RELOAD NOSAVE consists of these two calls. */
+static bool load_directly(void)
+{
+	long long (*empty)(int database, int flags, void *step) = redis_find_internal("emptyData");
+	int (*read_file)(const char *name, void *info, int flags) = redis_find_internal("rdbLoad");
+	char file[PATH_MAX];
+	enum call_mode before;
+	int error;
+
+	snapshot_path(file, "");
+	before = call_enter(CALL_PLAIN);
+	empty(-1, 0, NULL);
+	error = read_file(file, NULL, 0);
+	call_leave(before);
+	return !error;
+}
+
+bool snapshot_can_load(void)
+{
+	return has_debug() || (redis_find_internal("emptyData") && redis_find_internal("rdbLoad"));
+}
+
+void snapshot_load(void)
+{
+	if (has_debug() ? load_by_debug() : load_directly())
+		return;
+	redis.log(NULL, "warning", "paxos: cannot load the snapshot; exiting");
+	exit(1);
 }
 
 int snapshot_open(struct redis_ctx *ctx)

@@ -35,7 +35,7 @@ bool snapshot_sync_directory(void);
 bool snapshot_sync(void);
 /* Loads that file in place of all data.  Ends the server if it cannot. */
 void snapshot_load(void);
-/* False if the server lacks the command that snapshot_load() needs. */
+/* False if the server has neither DEBUG nor the internal functions that replace it. */
 bool snapshot_can_load(void);
 
 #endif
