@@ -5,6 +5,7 @@
  * voters, and more hosts than side with it, agree on other digests.
  *
  * Server versions format numbers differently, so only hosts with the same version are compared.
+ * While versions differ, a majority may merely share a version, so nothing is repaired.
  */
 #include <stdio.h>
 
@@ -13,6 +14,8 @@
 #include "../log/peers.h"
 #include "../log/rules.h"
 #include "../log/run.h"
+#include "../log/switch.h"
+#include "../server/call.h"
 #include "../server/clock.h"
 #include "../snapshot/away.h"
 #include "../snapshot/invalid.h"
@@ -149,7 +152,8 @@ static void judge(struct round *round, const struct vote *latest)
 		against += supports(&round->vote[i].digests, &latest->digests, &round->own);
 	}
 	if (against > status.voters / 2 && against > with) {
-		repair(round, &latest->digests);
+		if (!switch_node_of_other_version())
+			repair(round, &latest->digests);
 	} else if (with > status.voters / 2 && with > 1 && !round->confirmed) {
 		round->confirmed = true;
 		report.confirmed++;
@@ -210,6 +214,10 @@ static int resync(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return redis.answer_error(ctx, "ERR paxos: give the node id of another member");
 	if (!rules_finalized())
 		return redis.answer_error(ctx, "ERR paxos: " RULES_ADVICE);
+	if (switch_node_of_other_version())
+		return answer_errorf(ctx,
+				     "ERR paxos: node %u has another server version: install the same one on all hosts first",
+				     switch_node_of_other_version());
 	sprintf(trusted, " %u ", (uint16_t)node);
 	replace(run.slot, trusted);
 	return redis.answer_status(ctx, "OK");
@@ -222,6 +230,7 @@ void vote_info(struct redis_info *info)
 	redis.info_integer(info, "divergences", report.disputed);
 	redis.info_text(info, "last_divergence", report.text);
 	redis.info_integer(info, "repairs", report.repairs);
+	redis.info_integer(info, "diverged_copies", invalid_copies());
 }
 
 void vote_open(void)

@@ -60,7 +60,8 @@ const char *away_reason(void)
 {
 	if (!state.busy)
 		return NULL;
-	return incoming_problem() ?: invalid_reason() ?: "this host is fetching a snapshot";
+	return invalid_obstacle() ?: incoming_problem() ?: invalid_reason() ?:
+	       "this host is fetching a snapshot";
 }
 
 void away_info(struct redis_info *info)

@@ -12,18 +12,24 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../clients/command.h"
 #include "../failover/report.h"
 #include "../server/call.h"
+#include "../server/clock.h"
 #include "invalid.h"
 #include "snapshot.h"
 
 #define MARKER ".invalid"
-#define COPIES 3
+#define COPIES_MAX 8		/* then a repair waits for the administrator */
+#define SAVE_AGAIN_MS 2000
 
 static struct invalid {
 	bool marked;
 	bool keep;
 	bool saving;
+	uint64_t unsaved;	/* the inode that this save replaces */
+	int64_t again_ms;
+	const char *obstacle;
 	uint64_t slot;
 	char nodes[INVALID_NODES_BYTES];	/* that may replace the data; empty: any */
 	char why[200];
@@ -76,21 +82,45 @@ static bool write_marker(void)
 	return written && snapshot_sync_directory();
 }
 
-static void rotate_copies(void)
-{
-	char from[PATH_MAX], to[PATH_MAX];
-
-	for (unsigned int number = COPIES - 1; number; number--)
-		rename(copy_path(from, number), copy_path(to, number + 1));
-}
-
-static void move_aside(void)
+static bool has_copy(unsigned int number)
 {
 	char path[PATH_MAX];
 
-	if (!rename(snapshot_file(), copy_path(path, 1)))
-		redis.log(NULL, "warning", "paxos: kept the diverged data as %s", path);
+	return !access(copy_path(path, number), F_OK);
+}
+
+unsigned int invalid_copies(void)
+{
+	unsigned int count = 0;
+
+	for (unsigned int number = 1; number <= COPIES_MAX + 1; number++)
+		count += has_copy(number);
+	return count;
+}
+
+/* Frees the first name, and overwrites nothing. */
+static void rotate_copies(void)
+{
+	char from[PATH_MAX], to[PATH_MAX];
+	unsigned int unused = 1;
+
+	while (has_copy(unused))
+		unused++;
+	for (; unused > 1; unused--)
+		if (rename(copy_path(from, unused - 1), copy_path(to, unused)))
+			return;
+}
+
+static bool move_aside(void)
+{
+	char path[PATH_MAX], directory[PATH_MAX];
+
+	if (has_copy(1) || rename(snapshot_file(), copy_path(path, 1)))
+		return false;
+	redis.log(NULL, "warning", "paxos: kept the diverged data as %s/%s",
+		  getcwd(directory, sizeof(directory)) ?: ".", path);
 	snapshot_sync_directory();
+	return true;
 }
 
 void invalid_mark(const char *why, uint64_t slot, const char *trusted)
@@ -103,6 +133,7 @@ void invalid_mark(const char *why, uint64_t slot, const char *trusted)
 		.marked = true,
 		.keep = !before.marked || before.keep,
 		.saving = before.saving,
+		.unsaved = before.unsaved,
 		.slot = slot > before.slot ? slot : before.slot,
 	};
 	snprintf(invalid.why, sizeof(invalid.why), "%s", why);
@@ -135,22 +166,40 @@ bool invalid_trusts(uint16_t node)
 	return !invalid.nodes[0] || strstr(invalid.nodes, word);
 }
 
-/* If the save fails, the last snapshot is kept instead. */
+const char *invalid_obstacle(void)
+{
+	return invalid.obstacle;
+}
+
+static bool wait_because(const char *why)
+{
+	if (invalid.obstacle != why)
+		redis.log(NULL, "warning", "paxos: %s", why);
+	invalid.obstacle = why;
+	invalid.again_ms = clock_steady_ms() + SAVE_AGAIN_MS;
+	return false;
+}
+
 bool invalid_preserve(void)
 {
-	char path[PATH_MAX];
-
-	if (!invalid.keep || !access(copy_path(path, 1), F_OK))
+	if (!invalid.keep || has_copy(1))
 		return true;
-	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD)
+	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD ||
+	    clock_steady_ms() < invalid.again_ms)
 		return false;
-	if (!invalid.saving) {
-		invalid.saving = true;
-		redis.free_reply(call_plain(call_ctx, "BGSAVE", "E"));
+	if (invalid_copies() >= COPIES_MAX)
+		return wait_because("the repair waits: move some of the files *.diverged-* out of Redis's directory");
+	invalid.saving = !invalid.saving;
+	if (invalid.saving) {
+		invalid.unsaved = snapshot_inode();
+		redis.free_reply(call_plain(call_ctx, command_named("bgsave")->absent ? "SAVE" :
+					    "BGSAVE", "E"));
 		return false;
 	}
-	move_aside();
+	if (snapshot_inode() == invalid.unsaved || !move_aside())
+		return wait_because("the repair waits, because the diverged data cannot be saved: see the server's log");
 	invalid.keep = false;
+	invalid.obstacle = NULL;
 	return true;
 }
 

@@ -19,6 +19,10 @@ uint64_t invalid_slot(void);
 bool invalid_trusts(uint16_t node);
 /* Preserves the data, in steps.  True once that is finished, or unnecessary. */
 bool invalid_preserve(void);
+/* NULL, or why that cannot be done now. */
+const char *invalid_obstacle(void);
+/* The number of data sets that earlier repairs have kept. */
+unsigned int invalid_copies(void);
 /* The replacement is durable and loaded. */
 void invalid_clear(void);
 

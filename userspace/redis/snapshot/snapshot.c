@@ -191,6 +191,13 @@ const char *snapshot_path(char path[PATH_MAX], const char *suffix)
 	return path;
 }
 
+uint64_t snapshot_inode(void)
+{
+	struct stat status;
+
+	return stat(snapshot_file(), &status) ? 0 : status.st_ino;
+}
+
 /* In the process that saved. */
 static void on_saved(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
 {

@@ -30,6 +30,8 @@ bool snapshot_rescue(void);
 const char *snapshot_file(void);
 /* That name followed by @suffix. */
 const char *snapshot_path(char path[PATH_MAX], const char *suffix);
+/* Of that file, or 0.  Each save changes it. */
+uint64_t snapshot_inode(void);
 bool snapshot_sync_directory(void);
 /* Makes the file and its name durable.  False on failure. */
 bool snapshot_sync(void);

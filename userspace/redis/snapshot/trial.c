@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../../lib/snapshot/attempts.h"
@@ -33,16 +32,9 @@ static void find_paths(void)
 	incoming_path(trial.previous, PREVIOUS);
 }
 
-static uint64_t inode_of_file(void)
-{
-	struct stat status;
-
-	return stat(trial.file, &status) ? 0 : status.st_ino;
-}
-
 static void count_attempt(void)
 {
-	trial.attempts.id = inode_of_file();
+	trial.attempts.id = snapshot_inode();
 	trial.attempts.count++;
 	attempts_write(AT_FDCWD, trial.counter, trial.attempts);
 }
@@ -77,7 +69,7 @@ void trial_open(void)
 	atexit(on_exit_of_server);
 	find_paths();
 	trial.attempts = attempts_read(AT_FDCWD, trial.counter);
-	if (!trial.attempts.id || trial.attempts.id != inode_of_file())
+	if (!trial.attempts.id || trial.attempts.id != snapshot_inode())
 		trial.attempts.id = 0;
 	else if (trial.attempts.count < ATTEMPTS_MAX)
 		count_attempt();
