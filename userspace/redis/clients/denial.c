@@ -11,14 +11,15 @@
 static uint64_t script_client;
 
 /* @text ends like "to run the 'set' command" or "to access the 'name' key". */
-static void add_entry(struct redis_ctx *ctx, struct redis_user *user, const char *text, size_t size)
+static enum redis_denial add_entry(struct redis_ctx *ctx, struct redis_user *user, const char *text,
+				   size_t size)
 {
 	const char *from = memmem(text, size, " the '", 6), *to = memrchr(text, '\'', size);
 	enum redis_denial reason = REDIS_DENIED_COMMAND;
 	struct redis_string *object;
 
 	if (!from || to < from + 6)
-		return;
+		return reason;
 	if (memmem(to, text + size - to, " key", 4))
 		reason = REDIS_DENIED_KEY;
 	else if (memmem(to, text + size - to, " channel", 8))
@@ -26,10 +27,13 @@ static void add_entry(struct redis_ctx *ctx, struct redis_user *user, const char
 	object = redis.string(NULL, from + 6, to - from - 6);
 	redis.log_denial(ctx, user, object, reason);
 	redis.free_string(NULL, object);
+	return reason;
 }
 
-static void log_for(struct redis_ctx *ctx, uint64_t client, struct redis_string **argv, int argc)
+static enum redis_denial log_for(struct redis_ctx *ctx, uint64_t client, struct redis_string **argv,
+				 int argc)
 {
+	enum redis_denial reason = REDIS_DENIED_COMMAND;
 	struct redis_string *name = redis.client_user(ctx, client);
 	struct redis_reply *reply;
 	struct redis_user *user;
@@ -37,24 +41,30 @@ static void log_for(struct redis_ctx *ctx, uint64_t client, struct redis_string 
 	size_t size;
 
 	if (!name)
-		return;
+		return reason;
 	user = redis.user_by_name(name);
 	reply = call_plain(call_ctx, "ACL", "csv", "DRYRUN", name, argv, (size_t)argc);
 	text = reply ? redis.reply_text(reply, &size) : NULL;
 	if (user && text)
-		add_entry(ctx, user, text, size);
+		reason = add_entry(ctx, user, text, size);
 	call_free(reply);
 	if (user)
 		redis.free_user(user);
 	redis.free_string(ctx, name);
+	return reason;
 }
 
 const char *denial_log(struct redis_ctx *ctx, const struct command *command,
 		       struct redis_string **argv, int argc)
 {
-	log_for(ctx, redis.client_id(ctx), argv, argc);
-	return access_denial() ?:
-	       formatted("NOPERM this user has no permissions to run the '%s' command or to access its keys",
+	enum redis_denial reason = log_for(ctx, redis.client_id(ctx), argv, argc);
+
+	if (access_denial())
+		return access_denial();
+	if (reason != REDIS_DENIED_COMMAND)
+		return formatted("NOPERM this user has no permissions to access one of the %s used as arguments",
+				 reason == REDIS_DENIED_KEY ? "keys" : "channels");
+	return formatted("NOPERM this user has no permissions to run the '%s' command or to access its keys",
 			 command->name);
 }
 
