@@ -20,7 +20,7 @@ tier_redis() {
 	tests/redis/run "suite --quick" scripts clocks migration transfers identity failover admin \
 		backups cases countdown pipelines divergence convert expiry refusals reports \
 		subscribers states differential rules restarts verdicts versions watch blocking \
-		batches caching permissions skew
+		batches caching permissions skew switch
 }
 
 tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery redis-health" --virtual-time; }
@@ -39,9 +39,16 @@ tier_redis-powercuts() {
 
 # The failover times are wall-clock times, so other tiers must not delay that test.
 tier_redis-clients() {
-	local status=0
+	local server program status=0
 	nice -n -10 tests/redis/run "failover --lab" || status=1
 	tests/redis/run applications "pipelines --long" || status=1
+	for server in redis-newest valkey-newest; do
+		if program=$(redis_program $server); then
+			tests/redis/run "applications bullmq --switch $program" || status=1
+		else
+			[ $? = 77 ] && echo "ok - $server # SKIP it cannot be installed on this machine" || status=1
+		fi
+	done
 	[ -z "${LONG-}" ] || with_module stock tests/redis/applications sidekiq || status=1
 	return $status
 }
@@ -79,7 +86,7 @@ redis_tests_of() { # server
 	done
 	echo "# $1"
 	REDIS_SERVER=$program tests/redis/run "${tests[@]}" &&
-		tests/redis/run "verdicts --mixed $program"
+		NEWER_SERVER=$program tests/redis/run "verdicts --mixed $program" switch
 }
 
 tier_redis-servers() {
