@@ -4,6 +4,7 @@
 import dataclasses
 import pathlib
 import re
+import shlex
 import textwrap
 
 from common import Tap
@@ -11,6 +12,13 @@ from common import Tap
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GUIDES = ROOT / "userspace/docs"
 PROMPT = re.compile(r"host(\d(?:,\d)*)# (.*)")
+EDITOR = re.compile(r"editor (\S+) +# (.*)")
+# The instructions that can follow "editor FILE #", and their sed scripts.
+EDITS = {
+    r'add "(.*)" to \[(.*)\]': r"/^\\[\2\\]/a \1",
+    r'remove "(.*)"': r"\\|^\1|d",
+    r'replace "(.*)" with "(.*)"': r"s|\1|\2|",
+}
 
 
 @dataclasses.dataclass
@@ -43,6 +51,18 @@ def anchor(heading):
     return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
 
 
+def executable(text):
+    """Turn an instruction to edit a file into a command, which fails if it changes nothing."""
+    if not (editor := EDITOR.fullmatch(text)):
+        return text
+    path, instruction = editor.groups()
+    for pattern, template in EDITS.items():
+        if edit := re.fullmatch(pattern, instruction):
+            script = shlex.quote(edit.expand(template).replace('" and "', r"\n"))
+            return f'old=$(<{path}) && sed -i {script} {path} && [ "$old" != "$(<{path})" ]'
+    raise SystemExit(f"cannot follow the instruction in: {text}")
+
+
 def commands(page):
     """Return the commands in the console blocks of a page."""
     found, section, indent, command = [], "introduction", None, None
@@ -62,7 +82,8 @@ def commands(page):
             command.text += "\n" + line
             command.line = number
         elif prompt := PROMPT.match(line):
-            command = Command(page, section, prompt[1].split(","), prompt[2], indent, number)
+            command = Command(page, section, prompt[1].split(","), executable(prompt[2]), indent,
+                              number)
             found.append(command)
         elif command:
             command.output.append(line)

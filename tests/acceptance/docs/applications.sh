@@ -44,6 +44,20 @@ stop_application() {
 	kill -9 "$(</srv/pid)" && rm /srv/pid && sleep 0.2
 }
 
+# The guide has its reader start the application during a join, and after a recovery.
+paxosctl() {
+	local line
+	case $application/$* in
+	?*/join*)
+		command paxosctl "$@" | while read -r line; do
+			echo "$line"
+			[[ $line != catch-up:* ]] || start_application
+		done ;;
+	?*/recover*--force) command paxosctl "$@" && start_application ;;
+	*) command paxosctl "$@" ;;
+	esac
+}
+
 is_trimmed() { paxosctl status kv | grep -E 'first slot [0-9]{4}'; }
 
 save_and_trim() {
@@ -79,4 +93,4 @@ check_application() {
 	fi
 }
 export -f ask within_20s start_application stop_application is_trimmed save_and_trim \
-	check_application
+	check_application paxosctl

@@ -66,6 +66,7 @@ hosts_up() {
 	truncate -s 320M /ext4.img && mkfs.ext4 -q -m 0 /ext4.img &&
 		mkdir -p /ext4 /srv /var/lib/paxos && mount -o loop /ext4.img /ext4 || return
 	for i in "${hosts[@]}"; do
+		echo "10.0.0.$i host$i" >>/etc/hosts
 		mkdir -p "/hosts/$i/etc/paxos" "/ext4/$i"/{srv,paxos}
 		read -r "holder[i]" < <(unshare -m -n bash -c 'echo $$; exec sleep 10000d' 2>&-)
 		ip link add "v$i" up master br0 type veth peer name eth0 netns "${holder[i]}" &&
@@ -88,26 +89,27 @@ blank_hosts() { # [group]
 	for i in "${hosts[@]}"; do
 		[ -e "/hosts/$i/etc/paxos/$group.conf" ] || continue
 		lose_disk "$i" "$group" &&
-			rm -rf "/hosts/$i"/etc/paxos/* "/ext4/$i"/{paxos/*,srv/data} || return
+			rm -rf "/hosts/$i"/etc/paxos/* "/ext4/$i"/{paxos/*,srv/data,srv/kv.img} || return
 	done
 }
 
 propose_hello() { hello=$(on 1 'paxosctl -b propose kv hello'); }
 
-# Blank hosts, with the key and the configuration file of group kv on hosts 1 to 3.
-configure() { # device [insecure]
-	local options='--key-file /etc/paxos/kv.key'
-	[ $# = 1 ] || options=
-	[ "$application" != locks ] || options+=' --locks'
-	blank_hosts &&
-		on 1 "paxosctl genkey >/etc/paxos/kv.key &&
-			paxosctl config new $1 10.0.0.{1,2,3}:7400 $options >/etc/paxos/kv.conf" &&
-		on_each "2 3" 'cp -p /hosts/1/etc/paxos/* /etc/paxos'
+create_group() {
+	local create="paxosctl create kv 10.0.0.{1,2,3} --device /dev/vdb"
+	[ "$application" != locks ] || create+=' --for locks'
+	on 1 "$create" && on_each "2 3" "cp -p /hosts/1/etc/paxos/kv.key /etc/paxos && $create"
+}
+
+create_insecure_group() {
+	on 1 'paxosctl config new /dev/vdb 10.0.0.{1,2,3} >/etc/paxos/kv.conf' &&
+		on_each "2 3" 'cp -p /hosts/1/etc/paxos/kv.conf /etc/paxos' &&
+		on_each "1 2 3" 'paxosctl init kv'
 }
 
 # Group kv on hosts 1 to 3.  Unless it is a lock group, it has the value "hello" in slot $hello.
 new_group() { # [insecure]
-	configure /dev/vdb "$@" && on_each "1 2 3" 'paxosctl init kv' &&
+	blank_hosts && "create${1:+_$1}_group" &&
 		on_each "1 2 3" 'paxosctl wait kv ready' && fill_application &&
 		{ [ "$application" = locks ] || propose_hello; }
 }

@@ -35,21 +35,30 @@ damage_disks() {
 	done
 }
 
+# Host 2 runs from a disk image that lacks its latest start.
+restore_old_image() {
+	on 2 'systemctl stop paxos@kv && cp /dev/vdb /srv/old.img && paxosctl up kv &&
+		paxosctl wait kv ready && sleep 1 && paxosctl down kv &&
+		dd if=/srv/old.img of=/dev/vdb bs=1M && rm /srv/old.img && paxosctl up kv &&
+		within_20s eval "paxosctl -j status kv | grep stale-disk"'
+}
+
 before() { # scene [application]
 	[ "${2-}" = "$application" ] || reusable=false
 	application=${2-}
 	case $1 in
 	tutorial | locks | kernel | quick-start | three-hosts | create-a-group) blank_hosts && hello=2 ;;
-	use-a-file-as-the-disk) configure /srv/kv.img ;;
+	use-a-file-as-the-disk | run-two-servers-and-a-tie-breaker) blank_hosts ;;
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | free-journal-space) new_group insecure ;;
 	*) $reusable || new_group ;;
 	esac || return
 	case $1 in
 	replace-a-dead-host) lose_disk 2 && sleep 4 ;;
+	replace-a-disk) restore_old_image ;;
 	recover-from-a-lost-majority) lose_disk 2 && lose_disk 3 ;;
 	recover-from-damaged-disks)
-		# Step 6 has the reader move the application's files aside.
+		# The last step has the reader move the application's files aside.
 		damage_disks && on_each "2 3" 'stop_application && rm -rf /srv/data' ;;
 	read-the-status) on_each "2 3" 'paxosctl down kv' && sleep 4 ;;
 	free-journal-space) fill_journals ;;
@@ -77,15 +86,13 @@ works() { # "host..."
 	done
 }
 
-# The last paragraph of "Back up": the image alone is enough to recover.
+# The backup and /etc/paxos are enough to recover.
 restore_backup() {
-	lose_disk 1 && lose_disk 2 && lose_disk 3 || return
-	# shellcheck disable=SC2016 # expanded on the host
-	on 3 'dd if=kv.img of=/dev/vdb bs=1M && rm kv.img &&
-		uuid=$(paxosctl -b salvage /dev/vdb --force) &&
-		sed -i "s/^cluster.*/cluster = $uuid/; /^\[peer [12]\]/,/^address/d" etc/paxos/kv.conf &&
-		paxosctl up kv' && works 3
+	lose_disk 1 && lose_disk 2 && lose_disk 3 &&
+		on 3 'paxosctl recover kv kv.backup --force && rm kv.backup' && works 3
 }
+
+is_rotated() { [ "$(key_id)" != "$old_key" ] && ! ls /hosts/?/etc/paxos/*.rotating; }
 
 # Nothing listens on this port, so a host that receives the packet refuses the connection.
 reaches() { [[ $(on "$1" "timeout 1 nc 10.0.0.$2 80" 2>&1) = *refused* ]]; } # from to
@@ -115,24 +122,24 @@ after() { # scene
 	tutorial | quick-start)
 		[ "$(on 1 'paxosctl -b group list; losetup -a | grep -v ext4.img
 			ls /var/lib/paxos; ls')" = etc ] ;;
-	use-a-file-as-the-disk)
-		on 1 'paxosctl wait kv ready' && propose_hello && works "1 2 3" &&
-			on_each "1 2 3" 'paxosctl down kv && rm /srv/kv.img' ;;
+	use-a-file-as-the-disk) propose_hello && works "1 2 3" && on 1 'test -f /srv/kv.img' ;;
+	grow-or-move-a-journal) works "1 2 3" && on 3 'paxosctl status kv | grep "of 20 MiB"' ;;
 	locks) on 3 'paxosctl lock -n locks demo -- true' && blank_hosts locks ;;
 	kernel)
 		blocks_packets && needs_kernel_setting &&
 			on_each "1 2 3" 'rmmod paxos_blocklist' && blank_hosts blocklist ;;
 	run-two-servers-and-a-tie-breaker)
-		works "1 2 3" && on 3 'paxosctl status kv | grep "this node does not lead"' ;;
+		propose_hello && works "1 2 3" &&
+			on 3 'paxosctl status kv | grep "this node does not lead"' ;;
+	change-an-address) works "1 2 3" && on 1 'paxosctl member list kv | grep 10.0.0.33' ;;
 	add-a-node) works "1 2 3 4" ;;
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;
 	replace-a-disk) works "1 2 3" && on 2 'paxosctl -j status kv | grep \"node\":4' ;;
 	recover-from-a-lost-majority) works "1 4 5" ;;
 	recover-from-damaged-disks)
-		works "1 2 3" && on_each "2 3" 'test ! -e /srv/kv.img' &&
-			on 1 'paxosctl down kv && rm /srv/kv.img /hosts/?/node?.img' ;;
-	rotate-the-key) works "1 2 3" && key_id && [ "$(key_id)" != "$old_key" ] ;;
+		works "1 2 3" && on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
+	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
 	free-journal-space) propose_hello && works "1 2 3" && reusable=true ;;
 	back-up) works "1 2 3" && restore_backup ;;
