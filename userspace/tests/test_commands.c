@@ -768,6 +768,7 @@ static void test_why(void)
 	asks("-j status kv", "", 0, "in both directions\"],\"state_ms\"");
 	kernel.status.state_ms = kernel.status.peer[1].heard_ms = 700000;
 	advises("alone: paxosctl down kv; paxosctl salvage /dev/vdb");
+	advises("instead: paxosctl recover kv");
 	kernel.status.state_ms = 12340;
 	kernel.status.peer[1].heard = false;
 	kernel.status.peer[0].health = PAXOS_HEALTH_FORGOTTEN;
@@ -787,9 +788,12 @@ static void test_why(void)
 	advises("to see what was lost: paxosctl inspect /dev/vdb");
 	advises("--node NEW --join --force");
 	advises("paxosctl member replace kv 1 NEW");
+	advises("paxosctl join kv --force");
 	never_advises("salvage", "a node that can be replaced is not told to salvage");
 	kernel.status.quorum.safe_to_stop = false;
 	advises("paxosctl salvage /dev/vdb --to BLANK");
+	advises("paxosctl recover kv [DISK]... --to BLANK");
+	advises("paxosctl join kv --device DEVICE");
 	kernel.status.locks = true;
 	advises("create the lock group again");
 	never_advises("paxosctl salvage", "a lock group is not told to skip missing slots");

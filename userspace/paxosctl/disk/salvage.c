@@ -212,7 +212,7 @@ static void print(const struct inspection *seen, const struct merge *merge)
 		       PRIu64 "; if this host has no snapshot, copy the newest one from a server before you start the application\n",
 		       seen->trim);
 	printf("do: in the configuration file, set cluster = %s, remove the other peers, and start the group\n"
-	       "do: add other hosts under unused node ids: run paxosctl init --join on each, then member add and member promote\n",
+	       "do: run paxosctl join on each other host; without a key, use init --join with an unused node id, then member add and member promote\n",
 	       cluster);
 }
 

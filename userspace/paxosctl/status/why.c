@@ -122,8 +122,9 @@ static void say_replace(json_t *list, const struct ipc_status *status, bool expe
 		    status->device, status->group, cluster);
 	say(list, "update the configuration file for node NEW and start it: paxosctl up %s",
 	    status->group);
-	say(list, "then, on a member: paxosctl member add %s NEW %s; paxosctl member replace %s %u NEW",
-	    status->group, own_address(status, address), status->group, status->node);
+	say(list, "then, on a member: paxosctl member add %s NEW %s; paxosctl member replace %s %u NEW; with a key and a configuration file, this takes all of those steps: paxosctl down %s; paxosctl join %s %s",
+	    status->group, own_address(status, address), status->group, status->node,
+	    status->group, status->group, expendable ? "--force" : "--device DEVICE");
 }
 
 /* The node has never taken part in a group, so its disk holds no value. */
@@ -142,8 +143,8 @@ static void say_rebuild(json_t *list, const struct ipc_status *status, const cha
 		    when);
 		return;
 	}
-	say(list, "%s, stop all nodes and rebuild the log on a BLANK device; to see what can be recovered, with --from DISK for each other member's disk: paxosctl down %s; paxosctl salvage %s --to BLANK",
-	    when, status->group, DEVICE_ARGUMENT(status));
+	say(list, "%s, stop all nodes and rebuild the log on a BLANK device; to see what can be recovered, with --from DISK for each other member's disk: paxosctl down %s; paxosctl salvage %s --to BLANK; with a configuration file, use this instead: paxosctl recover %s [DISK]... --to BLANK",
+	    when, status->group, DEVICE_ARGUMENT(status), status->group);
 }
 
 /* Otherwise this disk may be the only one with the slots after an application's snapshot. */
@@ -393,8 +394,8 @@ static void say_salvage(json_t *list, const struct ipc_status *status)
 	}
 	if (!status->voters || gone + status->voters / 2 < status->voters)
 		return;
-	say(list, "only if the disks of a majority are permanently lost, see how this node can continue alone: paxosctl down %s; paxosctl salvage %s",
-	    status->group, DEVICE_ARGUMENT(status));
+	say(list, "only if the disks of a majority are permanently lost, see how this node can continue alone: paxosctl down %s; paxosctl salvage %s; with a configuration file, use this instead: paxosctl recover %s",
+	    status->group, DEVICE_ARGUMENT(status), status->group);
 	applications_advise_keep(list, status);
 }
 
