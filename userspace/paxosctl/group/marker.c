@@ -140,5 +140,7 @@ void marker_clear_node(const uint8_t cluster[16], uint16_t node)
 	while ((entry = readdir(directory)))
 		if (!strncmp(entry->d_name, prefix, strlen(prefix)))
 			unlinkat(dirfd(directory), entry->d_name, 0);
+	/* The caller may erase the disk next, and a marker that returns would report it as lost. */
+	fsync(dirfd(directory));
 	closedir(directory);
 }
