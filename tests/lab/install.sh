@@ -3,7 +3,7 @@
 #
 # Install the Debian or Ubuntu packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node|pytest|sentinel|ssh|toolchains]...
+#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains]...
 #
 # The default is build, test, lab, check and kernels.  Missing packages are listed before they are
 # installed; with --list, nothing is installed.  On other distributions, it prints the whole list
@@ -53,6 +53,9 @@ declare -A packages=(
 
 	# the tier bench-hosts, likewise
 	[ssh]="openssh-client dropbear-bin"
+
+	# the tier procedures, which installs these itself
+	[ansible]="ansible-core openssh-client"
 
 	# make check-kernels: other compilers
 	[toolchains]="clang musl-tools"

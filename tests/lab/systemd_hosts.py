@@ -28,6 +28,13 @@ def until(what, function):
     return result
 
 
+def await_voters(count, member_list):
+    """Wait until a group has only healthy voters. "status --check" also fails on a busy host."""
+    until(f"the members are {count} healthy voters",
+          lambda: [(member["voter"], member["health"]) for member in member_list()["members"]] ==
+          [(True, "ok")] * count)
+
+
 def others(*hosts):
     return [host for host in HOSTS if host not in hosts]
 

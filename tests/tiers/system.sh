@@ -6,10 +6,10 @@
 add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40 outcomes:70
 add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:400 \
 	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10 outcomes-long:450 \
-	bench-hosts:300
+	bench-hosts:300 procedures:850 procedure-cuts:630
 add_tiers packages debian:1200 updates:2600 rpm:150 newcomer:900
 need history upgrades upgrades-old newcomer
-need root bench-hosts boots debian updates rpm newcomer
+need root bench-hosts boots procedures debian updates rpm newcomer
 
 tier_docs() { with_module stock tests/acceptance/docs/run; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
@@ -23,6 +23,8 @@ tier_powercuts-long() {
 }
 
 tier_bench-hosts() { tests/lab/install.sh ssh && with_module stock tests/bench/remote/test; }
+tier_procedures() { tests/lab/install.sh ansible && with_module stock tests/system/procedures; }
+tier_procedure-cuts() { with_module stock tests/system/procedure-cuts; }
 tier_secrets() { with_module stock tests/system/secrets; }
 tier_hibernation() { with_module stock tests/system/hibernate; }
 tier_docs-applications() { with_module stock tests/acceptance/docs/run --applications; }
