@@ -133,7 +133,9 @@ static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos
 			return quorum;
 		if (at != r->self && memcmp(from->disk, none, sizeof(none)))
 			set_disk(r, at, from->disk);
-		if (from->endpoint.family)
+		/* The older configuration comes second, and must not undo a move. */
+		if (from->endpoint.family &&
+		    (config == &r->table.newest || !r->member[at].endpoint.family))
 			r->member[at].endpoint = from->endpoint;
 		quorum.members |= paxos_bit(at);
 		if (from->voter)

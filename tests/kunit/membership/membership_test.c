@@ -117,6 +117,31 @@ static void all_learn_where_members_are(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, why(lab, A, PAXOS_MEMBER_MOVE, E, A), PAXOS_WHY_NOT_MEMBER);
 }
 
+/* A restarted node needs the new address to learn that the move is complete. */
+static void a_restart_keeps_the_newest_address(struct kunit *test)
+{
+	struct lab *lab = with_learner(test, 3);
+	struct paxos_buf *buf = test_buf(NULL, PAXOS_CONFIG_SIZE_MAX);
+	struct paxos_endpoint endpoint;
+	struct paxos_replica *r;
+
+	lab_event(lab, A, (struct paxos_event) {
+		.type = PAXOS_EVENT_MEMBER,
+		.cookie = 8,
+		.change = {
+			.op = PAXOS_MEMBER_MOVE, .node = D + 1, .endpoint = { 4, 99, { 10 } },
+			.buf = buf, .data = (u8 *)test_buf_data(buf),
+		},
+	});
+	paxos_buf_put(buf);
+	lab_live(lab, 3000);
+	lab_restart(lab, B);
+	r = lab->node[B].replica;
+	KUNIT_ASSERT_LT(test, r->complete, r->table.newest.slot);
+	paxos_replica_peer(r, paxos_replica_member(r, D + 1), &endpoint);
+	KUNIT_EXPECT_EQ(test, endpoint.port, 99);
+}
+
 /* The disk that is listed is the one that was there when it was added. */
 static void an_added_node_keeps_its_disk(struct kunit *test)
 {
@@ -821,6 +846,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_learner_ahead_stops_nobody),
 	KUNIT_CASE(a_learner_is_added),
 	KUNIT_CASE(all_learn_where_members_are),
+	KUNIT_CASE(a_restart_keeps_the_newest_address),
 	KUNIT_CASE(an_added_node_keeps_its_disk),
 	KUNIT_CASE(a_node_that_does_not_answer_is_not_added),
 	KUNIT_CASE(a_learner_becomes_a_voter),
