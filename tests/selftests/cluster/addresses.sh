@@ -34,6 +34,12 @@ corrected_reload() {
 	done
 }
 
+omitted_member() {
+	write_conf 1 1 2 && refuses 0 "can no longer send to it" px 1 up --reload "$(conf 1)" &&
+		write_conf 1 1 2 3 && px 1 up --reload "$(conf 1)" &&
+		comes_true 30 px 1 status kv --check --strict
+}
+
 candidate_answers() {
 	stop_node 3 && sed -i '1a listen = 0.0.0.0:7400' "$(conf 3)" && px 3 up "$(conf 3)" &&
 		comes_true 30 px 1 status kv --check --strict &&
@@ -87,6 +93,7 @@ begin "candidate addresses"
 ok "three hosts start" three_hosts
 ok "a reload keeps the addresses that work" wrong_reload
 ok "the corrected files match" corrected_reload
+ok "a reload warns if it removes a member's only address" omitted_member
 ok "a candidate is used once it answers" candidate_answers
 ok "member add reports a mistyped address" mistyped_add
 ok "member move reports a mistyped address, which is not used" mistyped_move

@@ -91,7 +91,7 @@ static int apply_all(const struct drift *drift)
 	return EXIT_DONE;
 }
 
-/* The module keeps an address that works until the new one has answered. */
+/* The module keeps an address that works until the new one has answered, if there is a new one. */
 static void await_addresses(const struct drift *drift)
 {
 	uint64_t end_us = candidate_deadline_us(&drift->status);
@@ -102,6 +102,9 @@ static void await_addresses(const struct drift *drift)
 		if (change->after.family)
 			change->silent = !candidate_await_given(drift->ipc, drift->conf->group,
 								change->node, end_us);
+		else if (change->member && !change->skipped)
+			warning("node %u is a member, and the log has no address for it, so this node can no longer send to it: restore its [peer] section, or run paxosctl member move %s %u ADDRESS",
+				change->node, drift->conf->group, change->node);
 	}
 }
 
