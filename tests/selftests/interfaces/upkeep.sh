@@ -113,7 +113,7 @@ waits_for_absent() {
 leaves_absent_behind() {
 	new_key
 	stop_node 3 && rotate 1 /tmp/new.key && rotate 2 /tmp/new.key --force && rotated 1 2 &&
-		with_conf 3 up && rotate 3 /tmp/new.key --force && rotated 3
+		with_conf 3 up && rotate 3 /tmp/new.key && rotated 3
 }
 
 corrects_wrong_key() {

@@ -12,7 +12,8 @@
  *
  * The files change before the node does, so a node never reports a key that a restart would lose.
  * A member that is a stage ahead has checked all members, so the others follow it.  Learners,
- * which need not hear each other, rely on that.
+ * which need not hear each other, rely on that.  So does a node that returns after the others have
+ * dropped the old key: it hears them, but they do not hear it until it has followed.
  *
  * The command does not wait for the other hosts.  It leaves a process behind that takes the
  * remaining steps, and that "paxosctl up" starts again.
@@ -115,7 +116,7 @@ static bool is_ready(const struct rotation *rotation, const struct ipc_peer *pee
 
 static bool is_ahead(const struct rotation *rotation, const struct ipc_peer *peer)
 {
-	return is_ready(rotation, peer) && peer->keys.key == rotation->id &&
+	return peer->keys.known && peer->keys.key == rotation->id &&
 	       (rotation->stage == STAGE_ACCEPTING || !peer->keys.two);
 }
 
@@ -176,12 +177,13 @@ static int check_unshared(const struct rotation *rotation)
 	for (size_t i = 0; !code && i < files.gl_pathc; i++) {
 		if (device_same(files.gl_pathv[i], path))
 			continue;
-		code = conf_read(files.gl_pathv[i], other);
-		if (!code && (device_same(other->key_file[0], rotation->key_path) ||
-			      device_same(other->key_file[1], rotation->key_path)))
+		/* An unrelated file that is not valid must not hold up a rotation. */
+		conf_peek(files.gl_pathv[i], other);
+		if (device_same(other->key_file[0], rotation->key_path) ||
+		    device_same(other->key_file[1], rotation->key_path))
 			code = fail(EXIT_REFUSED,
 				    "%s also uses %s: give each group its own copy of the key file first",
-				    other->path, rotation->key_path);
+				    files.gl_pathv[i], rotation->key_path);
 	}
 	globfree(&files);
 	free(other);
@@ -424,6 +426,11 @@ static int rotate(struct rotation *rotation)
 		code = fail(EXIT_REFUSED,
 			    "a rotation to another key is in progress: finish it first; paxosctl key rotate %s %s shows what is pending",
 			    rotation->name, rotation->new_path);
+	/* No process is left behind without the file, and a restart would cut this node off. */
+	if (!code && rotation->obstacle[0] && access(rotation->new_path, F_OK))
+		code = fail(EXIT_REFUSED,
+			    "%s was overwritten before the members had the new key: copy the old key back from another host, and give this command the new key in a separate file",
+			    rotation->key_path);
 	return code;
 }
 
