@@ -41,4 +41,10 @@ settled() {
 	done
 }
 
+killed_at() { # step command...
+	PAXOSCTL_KILL_AT=$1 refuses 137 "" "${@:2}"
+}
+
+holds_values() { px "$1" -t 20 barrier kv && is 5 eval "px $1 learn kv --raw | grep -c ^value"; }
+
 unchanged() { refuses 0 '"changed":false' "$@" -j; }

@@ -6,7 +6,7 @@
 add_tiers check selftests:270 storage:200 protocol:190 timing:180 realtime:180
 add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:310 reports:340 \
 	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100 detours:600 \
-	symbol-versions:120 fragmented:60 large-journals:240 enroll:200
+	symbol-versions:120 fragmented:60 large-journals:240 enroll:300
 need history symbol-versions
 
 cluster_parts="load errors cluster loss partition consumer contexts limits"
@@ -30,7 +30,7 @@ tier_realtime() { selftests stock full 1500 "$realtime_parts"; }
 tier_protocol() { in_guest stock full 1500 "$protocol_parts" --virtual-time; }
 tier_storage() { in_guest stock full 1500 "$storage_parts" --virtual-time; }
 tier_timing() { in_guest stock full 1500 "delay priority memory $timing_parts" --virtual-time; }
-tier_enroll() { in_guest stock lab 1500 "enroll enroll-kinds" --virtual-time; }
+tier_enroll() { in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep" --virtual-time; }
 tier_recovery() { in_guest stock full 1500 "$recovery_parts" --virtual-time; }
 
 tier_selftests-long() {
@@ -122,6 +122,9 @@ tier_detours() {
 
 tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }
 
-add_tiers lab upkeep:400
+add_tiers lab upkeep:450
 
-tier_upkeep() { in_guest stock lab 1800 upkeep --virtual-time --memory 1536; }
+tier_upkeep() {
+	in_guest stock lab 1800 upkeep --virtual-time --memory 1536 &&
+		{ lacks history "procedures beside 22fbbf82" || with_module stock tests/system/upgrade/procedures; }
+}

@@ -62,7 +62,7 @@ ok "a new host gets the group's kind" machine_group
 ok "paxos_lock unloads" comes_true 10 rmmod paxos_lock
 
 ip link add br1 up type bridge
-for host in 1 2 3 4; do
+for host in 1 2 3 4 5; do
 	ip link add "w$host" type veth peer name eth1 netns "n$host"
 	ip link set "w$host" master br1 up
 	at $host ip link set eth1 up
@@ -82,11 +82,20 @@ second_network() {
 		sleep 12 && settled 3 1 3 4
 }
 
+# Each file is written before the other host is a member.
+both_new() {
+	rebuild 2 && rebuild 5 && killed_at start join 2 10.1.0.1 && killed_at start join 5 10.1.0.1 &&
+		join 2 && join 5 && comes_true 5 refuses 0 10.2.0.5:7400 px 2 peer list kv &&
+		refuses 0 10.2.0.2:7400 px 5 peer list kv && settled 5 2 5 && unchanged join 2 &&
+		unchanged join 5
+}
+
 begin "two networks"
 ok "the members reach a new host on both, also after a restart" second_network
+ok "two hosts that join at once reach each other on both" both_new
 ip link set br0 up
 ip link del br1
-for host in 1 2 3 4; do ip link del "w$host"; done
+for host in 1 2 3 4 5; do ip link del "w$host"; done
 
 # The fake systemctl remembers what it was asked to do.
 with_systemd() {
@@ -94,7 +103,8 @@ with_systemd() {
 	mkdir -p /run/systemd/system /tmp/fake && wipe 1 && ip link set lo up || return
 	# shellcheck disable=SC2016 # expanded by the fake
 	printf '%s\n' '#!/bin/sh' 'case $2 in' 'is-enabled) grep -q enable /tmp/fake/log ;;' \
-		'is-active) grep -q start /tmp/fake/log ;;' '*) echo "$2 $3" >>/tmp/fake/log ;;' esac \
+		'is-active) grep -q start /tmp/fake/log ;;' 'cat) ;;' \
+		'*) echo "$2 $3" >>/tmp/fake/log ;;' esac \
 		>/tmp/fake/systemctl && chmod +x /tmp/fake/systemctl && PATH=/tmp/fake:$PATH || return
 	PAXOSCTL_KILL_AT=enable refuses 137 "" "${command[@]}" && "${command[@]}" &&
 		grep -x "enable paxos@solo.service" /tmp/fake/log &&

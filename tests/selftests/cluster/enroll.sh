@@ -3,18 +3,12 @@
 # paxosctl create and join: repeated, interrupted, concurrent, and on rebuilt hosts.
 . ./enroll-lib.sh
 
-killed_at() { # step command...
-	PAXOSCTL_KILL_AT=$1 refuses 137 "" "${@:2}"
-}
-
 # survives_kills STEPS COMMAND...: each run gets one step further than the last.
 survives_kills() {
 	local step
 	for step in $1 "done"; do killed_at "$step" "${@:2}" || return; done
 	unchanged "${@:2}"
 }
-
-holds_values() { px "$1" -t 20 barrier kv && is 5 eval "px $1 learn kv --raw | grep -c ^value"; }
 
 first_host() {
 	wipe 1 && survives_kills "configure format key start" create 1 &&

@@ -15,6 +15,9 @@
 
 #include "../cli/node.h"
 #include "../cli/text.h"
+#include "../enroll/roster.h"
+#include "../group/keyfile.h"
+#include "../group/member.h"
 #include "../inspect/inspect.h"
 #include "../procedure/edit.h"
 #include "../procedure/node.h"
@@ -34,6 +37,9 @@ struct recovery {
 	struct inspection seen;		/* of @path */
 	struct ipc_status status;
 	bool running;
+	struct conf_peer own;		/* this host's section; no node: it has none */
+	struct roster roster;		/* its seeds are the hosts that this one knows of */
+	bool has_company;		/* another survivor has answered */
 };
 
 static bool is_files_cluster(const struct conf *conf, const uint8_t cluster[16])
@@ -157,7 +163,53 @@ static int check_lost(struct recovery *recovery)
 	return EXIT_DONE;
 }
 
-/* Only a node can ask the group, so a stopped one is started if its disk is intact. */
+static void find_hosts(struct recovery *recovery)
+{
+	const struct ipc_status *status = &recovery->status;
+	struct conf conf = recovery->conf;
+
+	conf_identify(&conf);
+	roster_add_peers(&recovery->roster, &conf);
+	for (unsigned int i = 0; recovery->running && i < status->peers; i++) {
+		roster_add_seed(&recovery->roster, &status->peer[i].address);
+		recovery->has_company |= peer_is_up(&status->peer[i]);
+	}
+}
+
+/*
+ * Asks the other hosts as a new host would.  That needs no journal, and also finds a group that
+ * another survivor has recovered, whose datagrams this host's node drops.  @own is the cluster that
+ * may work, or NULL.
+ */
+static int check_no_rival(struct recovery *recovery, const uint8_t *own)
+{
+	const struct ipc_group_add *add = &recovery->conf.add;
+	const char *key_file[] = { add->key_file, add->next_key_file };
+	struct roster *roster = &recovery->roster;
+	char address[ADDRESS_TEXT_MAX];
+	uint8_t key[PAXOS_KEY_SIZE];
+	int code = EXIT_DONE;
+
+	for (int i = 0; !code && i < 2 && key_file[i]; i++) {
+		code = keyfile_read(key_file[i], key);
+		if (code)
+			break;
+		roster_set_key(roster, key);
+		code = roster_fetch(roster, NULL);
+		if (code || !roster_says(roster, PAXOS_JOIN_ABLE) ||
+		    (own && !memcmp(own, roster->answer.cluster, 16)))
+			continue;
+		code = fail(EXIT_REFUSED, own ?
+			    "group %s was also recovered at %s, so there are two working groups now: stop one of them at once, and run paxosctl join on its host" :
+			    "group %s still has a majority at %s, or was recovered there, and recovering it here would split it: run paxosctl join instead. A separate copy of the group needs a new key",
+			    add->name, address_print(&roster->sponsor, address));
+	}
+	explicit_bzero(key, sizeof(key));
+	explicit_bzero(roster->secret, sizeof(roster->secret));
+	return code;
+}
+
+/* Older members answer only a node, so a stopped one is started if its disk is intact. */
 static int check_group(struct recovery *recovery)
 {
 	const struct conf *conf = &recovery->conf;
@@ -166,14 +218,16 @@ static int check_group(struct recovery *recovery)
 			 !examine(&recovery->seen, conf->device) && !recovery->seen.backup_of &&
 			 recovery->seen.outcome <= OUTCOME_FORGOTTEN;
 
+	if (!code && (recovery->running || (can_start && settings.force)))
+		code = check_lost(recovery);
 	if (code)
 		return code;
-	if (recovery->running || (can_start && settings.force))
-		return check_lost(recovery);
-	if (!can_start)
-		warning("this host has no node that can check whether group %s still runs elsewhere: make sure that it does not",
-			conf->group);
-	return EXIT_DONE;
+	find_hosts(recovery);
+	code = check_no_rival(recovery, NULL);
+	if (!code && !can_start && !recovery->running)
+		warning("no host in %s reports a majority, but this host has no node that knows the current members: make sure that group %s does not run elsewhere",
+			conf->path, conf->group);
+	return code;
 }
 
 static void warn_of_applications(const struct conf *conf)
@@ -229,17 +283,30 @@ static int adopt(struct recovery *recovery)
 	return code ?: recovery->running ? node_stop(conf) : EXIT_DONE;
 }
 
-/* Finds the [peer] section of this host, which is another node's if a backup came from there. */
-static int find_own(const struct recovery *recovery, uint16_t *own)
+/*
+ * Finds the [peer] section of this host.  Its address counts for more than a node id, because the
+ * file or the backup may be another host's.
+ */
+static int find_own(struct recovery *recovery)
 {
-	struct conf conf;
-	int code = conf_read(recovery->conf.path, &conf) ?: conf_place(&conf, 0);
+	struct conf conf = recovery->conf;
+	uint16_t local;
+	int code;
 
-	*own = conf.node;
-	return code;
+	conf_identify(&conf);
+	local = conf.node;
+	conf = recovery->conf;
+	code = conf_place(&conf, local);
+	recovery->own = conf.own;
+	if (code || recovery->running)
+		return code;
+	if (!conf.add.listen.family)
+		return conf_fail(&conf, EXIT_REFUSED, 0,
+				 "no [peer] section has an address of this host: change one of the addresses");
+	return conf_check_listen(&conf);
 }
 
-static int configure(struct recovery *recovery, uint16_t own)
+static int configure(struct recovery *recovery)
 {
 	const struct paxos_super *super = recovery->seen.super;
 	struct conf *conf = &recovery->conf;
@@ -252,13 +319,36 @@ static int configure(struct recovery *recovery, uint16_t own)
 		return EXIT_DONE;
 	step("configure", "rewriting %s for the new cluster", conf->path);
 	sprintf(node, "%u", edit.alone);
-	edit.own = own ?: edit.alone;
+	edit.own = recovery->own.node;
 	edit.value[SETTING(cluster)] = text_uuid(super->cluster, cluster);
 	edit.value[SETTING(device)] = moved ? recovery->path : NULL;
 	edit.value[SETTING(node)] = conf->add.node ? node : NULL;
 	edit.value[SETTING(never_lead)] = "";
 	edit.value[SETTING(role)] = "";
 	return edit_apply(conf->path, &edit) ?: conf_read(recovery->args->word[0], conf);
+}
+
+static bool is_at(const struct paxos_endpoint *endpoint, const union address *address)
+{
+	if (endpoint->port != ntohs(address->v4.sin_port))
+		return false;
+	if (address->family == AF_INET6)
+		return endpoint->family == 6 && !memcmp(endpoint->address, &address->v6.sin6_addr, 16);
+	return endpoint->family == 4 && !memcmp(endpoint->address, &address->v4.sin_addr, 4);
+}
+
+/* The log may have the address of the host that the disk or the backup came from. */
+static int record_address(const struct recovery *recovery)
+{
+	const struct paxos_endpoint *recorded = &recovery->seen.endpoint;
+	const union address *address = &recovery->own.address;
+	char text[ADDRESS_TEXT_MAX];
+
+	if (!recorded->family || !address->family || is_at(recorded, address) ||
+	    (address->family == AF_INET6 && address->v6.sin6_scope_id))
+		return EXIT_DONE;
+	step("record", "recording %s as this node's address", address_print(address, text));
+	return member_ensure_address(recovery->conf.group, recovery->status.node, address);
 }
 
 static int report(const struct recovery *recovery)
@@ -288,22 +378,25 @@ static int report(const struct recovery *recovery)
 static int recover(struct recovery *recovery)
 {
 	const struct conf *conf = &recovery->conf;
-	uint16_t own = 0;
 	bool done = false;
 	int code = node_look(conf, &recovery->status, &recovery->running);
 
 	/* An unreadable journal must not be taken for a lost one. */
 	if (!code && access(conf->device, R_OK) && errno == EACCES)
 		code = fail(EXIT_REFUSED, "no permission to read %s", conf->device);
-	code = code ?: find_own(recovery, &own) ?: find_result(recovery, &done);
+	code = code ?: find_own(recovery) ?: find_result(recovery, &done);
 	if (code)
 		return code;
 	if (!done)
 		code = salvage(recovery);
 	else if (!device_same(recovery->path, conf->device))
 		code = adopt(recovery);
-	return code ?: configure(recovery, own) ?: node_start(conf, &recovery->status) ?:
-	       node_wait(conf, "voter") ?: report(recovery);
+	code = code ?: configure(recovery) ?: node_start(conf, &recovery->status) ?:
+	       node_wait(conf, "voter") ?: record_address(recovery);
+	/* Survivors that run this command at the same time all pass the first check. */
+	if (!code && recovery->has_company)
+		code = check_no_rival(recovery, recovery->status.cluster);
+	return code ?: report(recovery);
 }
 
 static int recover_run(const struct args *args)

@@ -8,7 +8,8 @@
  * them.  If they are silent, it becomes an initial voter, which begins no log before every listed
  * host has done the same on a blank disk (rule 10).  One surviving host therefore prevents a second
  * log, reachable or not.  A single host has no such witness, so it only ever begins a log with a
- * key that it has just generated.
+ * key that it has just generated.  A member that is not listed is a witness too, for as long as it
+ * sends to a listed host (overhear.c).
  */
 #include <errno.h>
 #include <sodium.h>
@@ -21,8 +22,9 @@
 #include "../group/up.h"
 #include "../inspect/inspect.h"
 #include "../procedure/step.h"
+#include "../procedure/unit.h"
 #include "host.h"
-#include "unit.h"
+#include "overhear.h"
 
 static bool same_host(const struct conf_peer *a, const struct conf_peer *b)
 {
@@ -164,6 +166,32 @@ static int rejoin(struct host *host)
 		    host->conf.group, host->conf.group);
 }
 
+/* Asks the listed hosts, and then any other that sends to this one.  @has_key: they can answer. */
+static int find_group(struct host *host, bool has_key)
+{
+	union address listen = host_wildcard(host, host->list.peer, host->list.peers);
+	struct roster *roster = &host->roster;
+	unsigned int listed = roster->seeds;
+	struct overhearing overhearing;
+	char text[ADDRESS_TEXT_MAX];
+	int code;
+
+	overhear_begin(&overhearing, listen.family ? &listen : &host->own.address);
+	code = has_key ? roster_fetch(roster, &host->disk) : EXIT_DONE;
+	if (!code && !roster_says(roster, PAXOS_JOIN_EXISTS))
+		overhear_collect(&overhearing, roster);
+	overhear_end(&overhearing);
+	if (has_key && roster->seeds > listed)
+		code = roster_fetch(roster, &host->disk);
+	if (code || roster_says(roster, PAXOS_JOIN_EXISTS))
+		return code;
+	for (unsigned int i = listed; i < roster->seeds; i++)
+		if (!roster->answered[i])
+			return fail(EXIT_REFUSED, "the node at %s is not listed, but has a member at this host's address, so group %s may exist: copy its key from there and run paxosctl join, or stop that node",
+				    address_print(&roster->seed[i], text), host->conf.group);
+	return EXIT_DONE;
+}
+
 static int create_with(struct host *host, uint8_t key[PAXOS_KEY_SIZE])
 {
 	const struct conf *conf = &host->conf;
@@ -178,10 +206,10 @@ static int create_with(struct host *host, uint8_t key[PAXOS_KEY_SIZE])
 			    conf->add.key_file, in_group ? "another member" :
 			    "the first host, where this command creates it");
 	code = new_key ? keyfile_draw(key) : keyfile_read(conf->add.key_file, key);
-	if (!code && !new_key) {
-		roster_set_key(&host->roster, key);
-		code = roster_fetch(&host->roster, &host->disk);
-	}
+	if (code)
+		return code;
+	roster_set_key(&host->roster, key);
+	code = in_group ? roster_fetch(&host->roster, &host->disk) : find_group(host, !new_key);
 	if (code)
 		return code;
 	if (in_group || roster_says(&host->roster, PAXOS_JOIN_EXISTS))

@@ -136,14 +136,6 @@ static int apply_paths(struct host *host)
 	       set_path(host, SETTING(key_file), host->key_file);
 }
 
-static void add_seeds(struct roster *roster, const struct conf *conf)
-{
-	for (unsigned int i = 0; i < conf->peers; i++) {
-		roster_add_seed(roster, &conf->peer[i].address);
-		roster_add_seed(roster, &conf->peer[i].second);
-	}
-}
-
 /* The file may be a copy of another host's, so its node counts only if the disk agrees. */
 static void take_own_section(struct host *host)
 {
@@ -196,8 +188,8 @@ int host_open(struct host *host)
 	device_label(conf->add.device, &host->disk);
 	conf_identify(conf);
 	take_own_section(host);
-	add_seeds(&host->roster, &host->list);
-	add_seeds(&host->roster, conf);
+	roster_add_peers(&host->roster, &host->list);
+	roster_add_peers(&host->roster, conf);
 	return apply_kind(host);
 }
 

@@ -58,11 +58,15 @@ int host_open(struct host *host);
 /* Completes the addresses of this host from its routes to the members. */
 int host_find_addresses(struct host *host);
 
+/* What the node listens on in a group with these peers; family 0: its own address. */
+union address host_wildcard(const struct host *host, const struct conf_peer *peer,
+			    unsigned int peers);
+
 /* Does the disk hold a node of @cluster?  The same for the file's cluster. */
 bool host_holds(const struct host *host, const uint8_t cluster[16]);
 bool host_owns_disk(const struct host *host);
 
-/* The steps.  Each does nothing if its result is already there, except host_configure(). */
+/* The steps.  Each does nothing if its result is already there, unless it writes the file. */
 
 /* Fails unless the disk may be erased, or holds no node.  @why explains that it is of no use. */
 int host_check_erase(const struct host *host, const char *why);
@@ -71,6 +75,8 @@ int host_erase(struct host *host, const char *why);
 /* Writes the file for @node of @cluster.  A peer at this host's address is left out. */
 int host_configure(struct host *host, const uint8_t cluster[16], uint16_t node,
 		   const struct conf_peer *peer, unsigned int peers);
+/* Gives the file, which lacks it, and the running node @peer. */
+int host_add_peer(struct host *host, const struct conf_peer *peer);
 /* Fails if the options contradict the file, which is not going to be written. */
 int host_keep_file(const struct host *host);
 /* @size applies without --size; 0 selects a default. */

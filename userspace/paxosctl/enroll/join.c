@@ -9,20 +9,24 @@
  * format gets a new id, so an id never belongs to two disks that this command has formatted.
  */
 #include <endian.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "../cli/node.h"
 #include "../cli/queued.h"
+#include "../cli/text.h"
 #include "../commands.h"
 #include "../group/keyfile.h"
+#include "../group/keys.h"
 #include "../group/member.h"
 #include "../group/resolve.h"
 #include "../procedure/step.h"
+#include "../procedure/unit.h"
 #include "../status/wait.h"
 #include "host.h"
-#include "unit.h"
 
 #define ANSWER_MS 30000		/* without --timeout: for an id, and again for the addition */
 #define CATCH_UP_MS 300000	/* without --timeout */
@@ -45,7 +49,7 @@ static int require_sponsor(const struct host *host)
 	if (roster_says(roster, PAXOS_JOIN_EXISTS))
 		return fail(EXIT_UNHEALTHY, "group %s exists, but has no quorum: start its other hosts or, if a majority is lost for good, recover it on a survivor; then run paxosctl join here",
 			    host->conf.group);
-	return fail(EXIT_UNHEALTHY, "no member of group %s answers: check the addresses, the firewall, and that %s is the group's current key. A group without a key, or whose members run version 0.3.0 or older, never answers: use init --join and member add",
+	return fail(EXIT_UNHEALTHY, "no member of group %s answers: check the addresses, the firewall, and that %s is the key that the group sends with, which is the key_file of a member's file. A group without a key, or whose members run version 0.3.0 or older, never answers: use init --join and member add",
 		    host->conf.group, host->conf.add.key_file);
 }
 
@@ -76,6 +80,13 @@ static int parse_replaced(const struct host *host, struct conf_peer *named)
 	return EXIT_DONE;
 }
 
+/* Does @member answer at this host's address, although it is not the node on this host's disk? */
+static bool runs_elsewhere(const struct host *host, const struct roster_member *member)
+{
+	return member->answers && address_equal(&member->first, &host->own.address) &&
+	       !(host_holds(host, host->roster.answer.cluster) && host->disk.node == member->node);
+}
+
 /* A member at this host's address is a predecessor of its node, and cannot run any more. */
 static int find_outgoing(const struct host *host, uint16_t own, struct outgoing *outgoing)
 {
@@ -96,7 +107,10 @@ static int find_outgoing(const struct host *host, uint16_t own, struct outgoing 
 			continue;
 		if (is_named)
 			outgoing->named = member->node;
-		if (!member->voter)
+		if (runs_elsewhere(host, member))
+			code = fail(EXIT_REFUSED, "node %u is running at this host's address: --address must be an address of this host, with a port that no node uses",
+				    member->node);
+		else if (!member->voter)
 			outgoing->learner[outgoing->learners++] = member->node;
 		else if (outgoing->voter || host->learner)
 			code = fail(EXIT_REFUSED, "this host cannot replace voter %u %s: run paxosctl member remove %s %u first",
@@ -141,7 +155,7 @@ static int adopt_settings(struct host *host)
 	if (le32toh(answer->election_ms) != conf_election_ms(&host->conf))
 		add->election_ms = le32toh(answer->election_ms);
 	if (!host->configured && !add->retain && host->kind <= KIND_RAW)
-		add->retain = le64toh(answer->retain);
+		add->retain = host->roster.retain;
 	return EXIT_DONE;
 }
 
@@ -204,12 +218,17 @@ static int renew(struct host *host, const char *why)
 	const struct paxos_join_answer *answer = &host->roster.answer;
 	struct layout layout = { .join = true };
 	int code = require_sponsor(host) ?: host_find_addresses(host) ?: adopt_settings(host) ?:
-		   check_outgoing(host) ?: host_check_erase(host, why) ?:
+		   host_check_erase(host, why) ?: check_outgoing(host) ?:
 		   reserve(host, &layout.node);
 
 	memcpy(layout.cluster, answer->cluster, sizeof(layout.cluster));
-	return code ?: host_erase(host, why) ?: configure(host, layout.node) ?:
+	code = code ?: host_erase(host, why) ?: configure(host, layout.node) ?:
 	       host_format(host, &layout, le64toh(answer->journal_size));
+	if (!code && host->disk.ring_size < le64toh(answer->journal_size))
+		warning("this host's journal has %" PRIu64 " MiB, and that of node %u has %" PRIu64 " MiB; if the log does not fit, move the journal with paxosctl resize",
+			host->disk.ring_size >> 20, le16toh(answer->sponsor),
+			(uint64_t)le64toh(answer->journal_size) >> 20);
+	return code;
 }
 
 /* Why the disk cannot become or remain a member; NULL if it may. */
@@ -378,12 +397,78 @@ static int check_nothing_left(struct host *host)
 		    outgoing.named);
 }
 
+/* Can this node know the second address of @member only from the other members? */
+static bool lacks_second(const struct ipc_status *status, const struct roster_member *member)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->node == member->node)
+			return peer_is_up(at) && !at->given.family && !at->second.family;
+	return false;
+}
+
+/*
+ * A node learns a peer's second address from that peer's probes, so one of the two files must list
+ * the other host.  That is not so if both hosts have joined at the same time.
+ */
+static int complete_second_network(struct host *host)
+{
+	struct roster *roster = &host->roster;
+	uint64_t end_us = now_us() + 2000ull * conf_election_ms(&host->conf);
+	int code = EXIT_DONE;
+
+	for (bool lacking = host->own.second.family; !code && lacking && now_us() < end_us;) {
+		struct ipc_status status;
+
+		usleep(RETRY_MS * 1000);
+		if (ipc_status(host->ipc, host->conf.group, &status))
+			break;
+		code = roster_fetch(roster, &host->disk);
+		lacking = false;
+		for (unsigned int i = 0; !code && i < roster->members; i++) {
+			const struct roster_member *member = &roster->member[i];
+			const struct conf_peer peer = {
+				.node = member->node,
+				.address = member->first, .second = member->second,
+			};
+
+			if (!lacks_second(&status, member) || conf_find_peer(&host->conf, peer.node))
+				continue;
+			if (peer.address.family && peer.second.family)
+				code = host_add_peer(host, &peer);
+			else
+				lacking = true;
+		}
+	}
+	return code;
+}
+
+/* A key is never sent over the network, because the old one may have been stolen. */
+static void warn_of_rotation(const struct host *host)
+{
+	const char *group = host->conf.group;
+	char key[KEY_TEXT_MAX];
+	struct ipc_status status;
+
+	if (ipc_status(host->ipc, group, &status))
+		return;
+	for (const struct ipc_peer *at = status.peer; at < status.peer + status.peers; at++) {
+		if (!peer_is_up(at) || !at->keys.two || keys_accept(&status.keys, at->keys.other))
+			continue;
+		warning("node %u also accepts key %s: if the group is rotating to that key, it waits until you run paxosctl key rotate %s FILE here too",
+			at->node, text_key(at->keys.other, key), group);
+		return;
+	}
+}
+
 int host_join(struct host *host)
 {
 	int code = become_member(host) ?: unit_enable(&host->conf);
 
 	if (!code)
 		code = is_voter(host) ? check_nothing_left(host) : take_over(host);
+	code = code ?: complete_second_network(host);
+	if (!code)
+		warn_of_rotation(host);
 	return code ?: host_finish(host);
 }
 

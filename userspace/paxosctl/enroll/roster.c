@@ -16,7 +16,6 @@
 #include "../cli/output.h"
 #include "roster.h"
 
-#define SILENCE_MS 2000		/* for any answer */
 #define STRAGGLER_MS 300	/* for the others, after an answer from a node with a quorum */
 #define RESEND_MS 250
 
@@ -53,6 +52,14 @@ static void add_unique(union address *list, unsigned int *count, const union add
 void roster_add_seed(struct roster *roster, const union address *address)
 {
 	add_unique(roster->seed, &roster->seeds, address);
+}
+
+void roster_add_peers(struct roster *roster, const struct conf *conf)
+{
+	for (unsigned int i = 0; i < conf->peers; i++) {
+		roster_add_seed(roster, &conf->peer[i].address);
+		roster_add_seed(roster, &conf->peer[i].second);
+	}
 }
 
 static union address address_of(const struct paxos_join_address *wire)
@@ -162,7 +169,7 @@ static void follow(struct call *call, const struct paxos_join_answer *answer)
 
 static void call_run(struct call *call)
 {
-	uint64_t end_us = now_us() + SILENCE_MS * 1000ull, resend_us = 0;
+	uint64_t end_us = now_us() + ROSTER_SILENCE_MS * 1000ull, resend_us = 0;
 	struct pollfd ready[] = { { call->fd[0], POLLIN, 0 }, { call->fd[1], POLLIN, 0 } };
 
 	for (unsigned int answers = 0; answers < call->count && now_us() < end_us;) {
@@ -224,10 +231,29 @@ static void find_addresses(struct roster_member *member, const struct roster *ro
 	for (unsigned int i = 0; i < call->count; i++)
 		if (same_cluster(&call->answer[i], &roster->answer))
 			merge(member, &call->answer[i]);
-	for (unsigned int i = 0; i < call->count && !member->first.family; i++)
-		if (same_cluster(&call->answer[i], &roster->answer) &&
-		    le16toh(call->answer[i].sponsor) == member->node)
+	for (unsigned int i = 0; i < call->count; i++) {
+		if (!same_cluster(&call->answer[i], &roster->answer) ||
+		    le16toh(call->answer[i].sponsor) != member->node)
+			continue;
+		member->answers = true;
+		if (!member->first.family)
 			member->first = call->to[i];
+	}
+}
+
+/* Members may differ in retain, and a tie-breaker's must not make a server discard its log. */
+static uint64_t longest_retain(const struct roster *roster, const struct call *call)
+{
+	uint64_t most = 0;
+
+	for (unsigned int i = 0; i < call->count; i++) {
+		if (!call->answered[i] || !same_cluster(&call->answer[i], &roster->answer))
+			continue;
+		if (!call->answer[i].retain)
+			return 0;
+		most = MAX(most, le64toh(call->answer[i].retain));
+	}
+	return most;
 }
 
 static int digest(struct roster *roster, const struct call *call)
@@ -246,6 +272,8 @@ static int digest(struct roster *roster, const struct call *call)
 			return fail(EXIT_REFUSED, "%s and %s belong to two working groups that have the same key: stop the wrong one",
 				    address_print(&roster->sponsor, one),
 				    address_print(&call->to[i], other));
+	memcpy(roster->answered, call->answered, sizeof(roster->answered));
+	roster->retain = longest_retain(roster, call);
 	roster->members = roster->answer.members;
 	for (unsigned int i = 0; i < roster->members; i++) {
 		roster->member[i] = (struct roster_member) {

@@ -5,13 +5,15 @@
 
 #include "../core.h"
 #include "../disk/device.h"
-#include "../../lib/address.h"
+#include "../group/conf.h"
 
 #define ROSTER_SEEDS_MAX (4 * PAXOS_NODES_MAX)
+#define ROSTER_SILENCE_MS 2000		/* for any answer */
 
 struct roster_member {
 	uint16_t node;
 	bool voter;
+	bool answers;			/* it is running */
 	union address first, second;	/* family 0: unknown */
 };
 
@@ -26,11 +28,17 @@ struct roster {
 	union address sponsor;		/* where it came from */
 	unsigned int members;
 	struct roster_member member[PAXOS_JOIN_MEMBERS];
+
+	/* From all answers. */
+	uint64_t retain;		/* the most that a member keeps; 0: one keeps everything */
+	bool answered[ROSTER_SEEDS_MAX];	/* by seed */
 };
 
 void roster_set_key(struct roster *roster, const uint8_t key[PAXOS_KEY_SIZE]);
 /* Adds an address to ask at.  Ignores one of family 0. */
 void roster_add_seed(struct roster *roster, const union address *address);
+/* Adds the addresses of the peers of @conf, whose names have been resolved. */
+void roster_add_peers(struct roster *roster, const struct conf *conf);
 /* Asks the seeds and the members that they name, also about @disk.  Returns an exit status. */
 int roster_fetch(struct roster *roster, const struct device_label *disk);
 

@@ -16,14 +16,16 @@
 
 #include "../cli/text.h"
 #include "../group/groups.h"
+#include "../group/keyrotate.h"
 #include "../group/marker.h"
 #include "../group/up.h"
 #include "../inspect/inspect.h"
+#include "../procedure/edit.h"
 #include "../procedure/file.h"
 #include "../procedure/step.h"
+#include "../procedure/unit.h"
 #include "../status/wait.h"
 #include "host.h"
-#include "unit.h"
 
 #define DEVICE_JOURNAL_BYTES (1ull << 30)	/* by default, on a block device */
 #define POLL_MS 50
@@ -133,10 +135,15 @@ static void write_peer(FILE *file, uint16_t node, const struct conf_peer *peer)
 }
 
 /* Behind NAT, or if its name is a loopback address here, the node listens on all addresses. */
-static union address listen_address(const struct conf_peer *own, sa_family_t family)
+union address host_wildcard(const struct host *host, const struct conf_peer *peer,
+			    unsigned int peers)
 {
+	const struct conf_peer *own = &host->own;
 	union address any = { .v6 = { 0 } };
+	sa_family_t family = AF_INET;
 
+	for (unsigned int i = 0; i < peers; i++)
+		family = peer[i].address.family ?: family;
 	if (own->is_self || !address_is_local(&own->address)) {
 		any.family = own->address.family ?: family;
 		any.v4.sin_port = own->address.v4.sin_port ?: htons(own->port);
@@ -147,14 +154,11 @@ static union address listen_address(const struct conf_peer *own, sa_family_t fam
 static char *conf_text(const struct host *host, const struct conf_peer *peer, unsigned int peers)
 {
 	struct ipc_group_add add = host->conf.add;
-	sa_family_t family = AF_INET;
 	char *text = NULL;
 	size_t size;
 	FILE *file = must(open_memstream(&text, &size));
 
-	for (unsigned int i = 0; i < peers; i++)
-		family = peer[i].address.family ?: family;
-	add.listen = listen_address(&host->own, family);
+	add.listen = host_wildcard(host, peer, peers);
 	add.role = 0;
 	write_settings(file, &add);
 	write_peer(file, add.node, &host->own);
@@ -192,6 +196,29 @@ int host_configure(struct host *host, const uint8_t cluster[16], uint16_t node,
 	free(copy);
 	free(text);
 	return code;
+}
+
+int host_add_peer(struct host *host, const struct conf_peer *peer)
+{
+	const struct conf *conf = &host->conf;
+	struct edit edit = { 0 };
+	char *text = NULL;
+	size_t size;
+	FILE *file = must(open_memstream(&text, &size));
+	int lock, error, code = edit_lock(conf->path, &lock);
+
+	write_peer(file, peer->node, peer);
+	fclose(file);
+	edit.append = text;
+	if (!code) {
+		step("configure", "adding both addresses of node %u to %s", peer->node, conf->path);
+		code = edit_apply(conf->path, &edit);
+		close(lock);
+	}
+	free(text);
+	error = code ? 0 : ipc_peer_add(host->ipc, conf->group, peer->node, &peer->address,
+					&peer->second);
+	return error ? ipc_fail(host->ipc, error) : code;
 }
 
 int host_keep_file(const struct host *host)
@@ -247,6 +274,8 @@ int host_start(struct host *host, struct ipc_status *status)
 	if (!code && (!up->running || up_is_incomplete(up))) {
 		step("start", "starting node %u", host->disk.node);
 		code = up_prepare(up) ?: up_start(up);
+		if (!code)
+			rotation_resume(&up->conf);
 	}
 	group_wipe_keys(&up->conf.add);
 	free(up);

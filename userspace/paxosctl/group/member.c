@@ -171,11 +171,9 @@ static int run_change(struct change *change, struct ipc_result *result)
 	return queued_judge(&change->queued, error, result);
 }
 
-int member_ensure(const char *group, uint8_t op, uint16_t node, uint16_t other)
+static int ensure(const char *group, struct ipc_member_change request)
 {
-	struct change change = {
-		.request = { .op = op, .node = node, .other = other }, .watched = other ?: node,
-	};
+	struct change change = { .request = request, .watched = request.other ?: request.node };
 	struct settings saved = settings;
 	struct ipc_result result;
 	int code;
@@ -189,6 +187,18 @@ int member_ensure(const char *group, uint8_t op, uint16_t node, uint16_t other)
 	code = run_change(&change, &result);
 	settings = saved;
 	return code;
+}
+
+int member_ensure(const char *group, uint8_t op, uint16_t node, uint16_t other)
+{
+	return ensure(group, (struct ipc_member_change) { .op = op, .node = node, .other = other });
+}
+
+int member_ensure_address(const char *group, uint16_t node, const union address *address)
+{
+	return ensure(group, (struct ipc_member_change) {
+		.op = PAXOS_MEMBER_MOVE, .node = node, .address = *address,
+	});
 }
 
 static const char *op_name(unsigned int op)

@@ -65,6 +65,7 @@ struct inspection {
 
 	unsigned int voters;		/* of the newest configuration in the journal */
 	bool is_voter;			/* there: this node */
+	struct paxos_endpoint endpoint;	/* there: this node's address */
 	unsigned int state;		/* enum paxos_state, as a start would find it */
 	unsigned int log_format;
 	struct paxos_lineage lineage;

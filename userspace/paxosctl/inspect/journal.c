@@ -274,6 +274,9 @@ static void take_over(struct reading *reading)
 	seen->state = view->state;
 	seen->voters = view->voters;
 	seen->is_voter = view->voter;
+	for (unsigned int i = 0; i < view->peers; i++)
+		if (view->peer[i].node == le16_to_cpu(seen->super->node))
+			seen->endpoint = view->peer[i].endpoint;
 	seen->log_format = view->log_format;
 	seen->lineage = view->lineage;
 	seen->vow = reading->restore.hard_state;

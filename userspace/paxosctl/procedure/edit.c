@@ -88,6 +88,8 @@ static int edit_text(struct editor *editor, const char *text)
 		text += !!*text;
 		free(copy);
 	}
+	for (text = editor->edit->append; text && *text; text++)
+		fputc(*text == '\n' ? editor->newline : *text, editor->out);
 	if (fclose(editor->out))
 		must(NULL);
 	code = file_replace(editor->conf.path, result, size);

@@ -7,8 +7,9 @@
 
 struct edit {
 	const char *value[SETTINGS_MAX];	/* by SETTING(); NULL: keep it; "": remove it */
-	/* Unless these are 0, only [peer @own] stays.  It becomes [peer @alone], and may lead. */
+	/* Unless @alone is 0, no peer but @own stays.  It becomes [peer @alone], and may lead. */
 	uint16_t own, alone;
+	const char *append;			/* more sections, or NULL */
 };
 
 /* These return an exit status. */

@@ -2,10 +2,7 @@
 /* Stops and starts a node within a procedure, through its systemd unit if it has one. */
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
-#include <spawn.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
@@ -13,6 +10,7 @@
 #include "../group/groups.h"
 #include "node.h"
 #include "step.h"
+#include "unit.h"
 
 #define START_MS 30000		/* for the unit to create the group */
 #define POLL_MS 50
@@ -38,36 +36,6 @@ static int run_quietly(const struct command *command, const char *first, const c
 	close(saved);
 	close(null);
 	return code;
-}
-
-static bool systemctl(const char *verb, const char *option, const struct conf *conf)
-{
-	char unit[sizeof("paxos@.service") + PAXOS_NAME_MAX];
-	const char *argv[] = { "systemctl", verb, option, unit, NULL };
-	posix_spawn_file_actions_t actions;
-	int status = 1;
-	pid_t child;
-
-	sprintf(unit, "paxos@%s.service", conf->group);
-	signal(SIGCHLD, SIG_DFL);
-	posix_spawn_file_actions_init(&actions);
-	posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-	posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
-	if (!posix_spawnp(&child, *argv, &actions, NULL, (char **)argv, environ))
-		waitpid(child, &status, 0);
-	posix_spawn_file_actions_destroy(&actions);
-	return !status;
-}
-
-/* The unit reads the standard file, and runs in the first network namespace. */
-static bool has_unit(const struct conf *conf)
-{
-	char standard[sizeof(CONF_FOLDER "/.conf") + PAXOS_NAME_MAX];
-
-	sprintf(standard, CONF_FOLDER "/%s.conf", conf->group);
-	return !access("/run/systemd/system", F_OK) && device_same(standard, conf->path) &&
-	       device_same("/proc/self/ns/net", "/proc/1/ns/net") &&
-	       systemctl("cat", "--quiet", conf);
 }
 
 int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
@@ -108,13 +76,7 @@ int node_stop(const struct conf *conf)
 static int launch(const struct conf *conf)
 {
 	step("start", "starting the node");
-	if (!has_unit(conf))
-		return run_quietly(&up_command, conf->path, NULL);
-	/* The unit may not have noticed the stop yet, and "start" would then do nothing. */
-	if (systemctl("restart", "--no-block", conf))
-		return EXIT_DONE;
-	return fail(EXIT_REFUSED, "cannot start the node: run systemctl restart paxos@%s",
-		    conf->group);
+	return unit_exists(conf) ? unit_restart(conf) : run_quietly(&up_command, conf->path, NULL);
 }
 
 int node_start(const struct conf *conf, struct ipc_status *status)

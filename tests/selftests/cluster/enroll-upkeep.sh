@@ -1,0 +1,159 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# create and join together with key rotate, resize, backup and recover.
+. ./enroll-lib.sh
+modprobe loop
+
+run_on() { on "$1" "$2" "$(conf "$1")" "${@:3}"; } # host command argument...
+rotate() { on "$1" key rotate "$(conf "$1")" /tmp/new.key "${@:2}"; } # host option...
+new_key() { rm -f /tmp/new.key && paxosctl genkey --output /tmp/new.key; }
+
+has_new_key() { cmp "$(key_of "$1")" /tmp/new.key && [ ! -e "$(key_of "$1").rotating" ]; } # host
+
+rotated() { # host...
+	local i
+	for i; do comes_true 30 has_new_key "$i" || return; done
+	cp -p /tmp/new.key /tmp/enroll.key
+}
+
+rotate_all() { # host...
+	local i
+	new_key || return
+	for i; do rotate "$i" -t 0.1 || return; done
+	rotated "$@"
+}
+
+five_voters() {
+	new_group && values 1 5 && rebuild 4 && join 4 10.1.0.1 && rebuild 5 && join 5 10.1.0.1 &&
+		rotate_all 5 1 4 2 3
+}
+
+# After the rotation, the key no longer yields the cluster UUID, so no node recognizes a rival.
+listed_hosts_wiped() {
+	rebuild 1 && rebuild 2 && wipe 3 && refuses 4 "has no quorum" create 2 && wipe 1 &&
+		refuses 2 "is not listed" create 1 && [ ! -e "$(conf 1)" ] && [ ! -e "$(conf 2)" ]
+}
+
+second_survivor() {
+	run_on 4 recover --force && refuses 2 "or was recovered there" run_on 5 recover --force &&
+		refuses 2 "erasing it loses" join 5 10.1.0.4 && join 5 10.1.0.4 --force &&
+		join 2 10.1.0.5 && is "4 6 7" voter_ids 4 && settled 3 2 4 5 && holds_values 2
+}
+
+lost_journal() {
+	px 2 backup kv /tmp/backup.img && stop_node 2 && blank 2 &&
+		refuses 2 "still has a majority at" run_on 2 recover /tmp/backup.img --force &&
+		join 2 && settled 3 2 4 5
+}
+
+# Host 4 is held up between its checks and its salvage.
+simultaneous_recoveries() {
+	local pid
+	rebuild 1 && join 1 10.1.0.4 && stop_node 1 && stop_node 2 || return
+	PAXOSCTL_STOP_AT=salvage run_on 4 recover --force >/tmp/output 2>&1 &
+	comes_true 30 grep -q ^salvage: /tmp/output && run_on 5 recover --force || return
+	for pid in $(pidof paxosctl); do kill -CONT "$pid"; done
+	wait $!
+	is 2 echo $? && grep -F "two working groups" /tmp/output
+}
+
+begin "survivors that create does not list"
+ok "five hosts rotate their key" five_voters
+ok "the wiped listed hosts begin no second log" listed_hosts_wiped
+ok "only one of the survivors recovers the group, and the others join it" second_survivor
+ok "a host without a journal does not restore a backup beside a running group" lost_journal
+ok "survivors that recover at the same time are told" simultaneous_recoveries
+
+# The file is host 2's, and so is the backup, whose log has that host's address.
+restore_elsewhere() {
+	local i
+	rm -f /tmp/backup.img
+	new_group && values 1 5 && px 1 member move kv 2 "$(address 2)" &&
+		px 2 backup kv /tmp/backup.img &&
+		sed "s,/host2/,/host4/,; s,$(disk_of 2),$(disk_of 4)," "$(conf 2)" >/tmp/saved.conf || return
+	for i in 1 2 3 4; do rebuild $i || return; done
+	cp /tmp/saved.conf "$(conf 4)" &&
+		refuses 2 "not an address of this host" run_on 4 recover /tmp/backup.img --force &&
+		sed -i s/10.1.0.2:/10.1.0.4:/ "$(conf 4)" &&
+		killed_at record run_on 4 recover /tmp/backup.img --force &&
+		run_on 4 recover /tmp/backup.img --force &&
+		unchanged run_on 4 recover /tmp/backup.img --force &&
+		join 2 10.1.0.4 && join 1 10.1.0.2 && settled 3 1 2 4 && holds_values 1 &&
+		lacks "not answered" eval "on 1 config diff $(conf 1) 2>&1"
+}
+
+# Host 3 is described only by listen, and the backup has the id of one of its peers.
+restore_without_section() {
+	wipe 1 && wipe 2 && wipe 4 && rebuild 3 &&
+		printf '[group]\ndevice = %s\nkey_file = %s\nlisten = %s\n[peer 2]\naddress = %s\n' \
+			"$(disk_of 3)" "$(key_of 3)" "$(address 3)" "$(address 2)" >"$(conf 3)" &&
+		run_on 3 recover /tmp/backup.img --force && holds_values 3
+}
+
+learner_survives() {
+	rebuild 4 && join 4 10.1.0.3 --learner && rebuild 5 && join 5 10.1.0.3 --learner &&
+		wipe 3 && wipe 5 && run_on 4 recover --force && holds_values 4 && settled 1 4
+}
+
+begin "a backup on other hosts"
+ok "it is restored at a new address, and the old hosts join" restore_elsewhere
+ok "it is restored on a host that has no peer section" restore_without_section
+ok "a learner recovers the group" learner_survives
+
+wrong_address() {
+	new_group && values 1 5 && rebuild 4 &&
+		refuses 2 "node 2 is running at" join 4 10.1.0.1 --address 10.1.0.2 -t 10 &&
+		is "1 2 3" voter_ids 1
+}
+
+overwritten_key() {
+	new_key && cp /tmp/new.key "$(key_of 1)" && refuses 2 "was overwritten" rotate 1 -t 0.1 &&
+		cp /tmp/enroll.key "$(key_of 1)"
+}
+
+# The dead member holds up the rotation.  Only host 1 keeps a part of the log.
+join_during_rotation() {
+	echo "not a group" >/tmp/host1/notes.conf
+	sed -i '1a retain = 100000' "$(conf 1)" && run_on 1 up --reload && wipe 3 && new_key &&
+		rotate 1 -t 0.1 && rotate 2 -t 0.1 && rebuild 4 &&
+		refuses 0 "key rotate kv FILE here too" join 4 10.1.0.1 --replace 3 &&
+		lacks retain cat "$(conf 4)" && rotate 4 && rotated 1 2 4 && settled 3 1 2 4
+}
+
+# The files are as a Windows editor saves them.
+disk_lost_during_rotation() {
+	sed -i $'1s/^/\xef\xbb\xbf/; s/$/\r/' "$(conf 1)" && new_key && rotate 4 -t 0.1 && stop_node 4 &&
+		blank 4 && sleep 1 && join 4 && rotate 1 -t 0.1 && rotate 2 -t 0.1 && rotated 1 2 4 &&
+		settled 3 1 2 4
+}
+
+# Host 2 accepts the new key, and stops.  The others drop the old one once a host joins without it.
+member_misses_rotation() {
+	new_key && killed_at load rotate 2 && px 2 key add kv /tmp/new.key && rotate 1 -t 0.1 &&
+		rotate 4 && comes_true 10 grep "^key_file.*rotating" "$(conf 1)" && stop_node 2 &&
+		cp -p /tmp/new.key /tmp/enroll.key && rebuild 5 && join 5 10.1.0.1 && rotated 1 4 &&
+		run_on 2 up && rotated 2 && settled 4 1 2 4 5
+}
+
+# The file of host 2 then lists only nodes that have left, one of them at a member's address.
+only_departed_members() {
+	local i
+	wipe 1 && rebuild 3 &&
+		refuses 0 "journal has 16 MiB" join 3 10.1.0.4 --replace 1 --size 16M &&
+		run_on 5 resize /tmp/host5/kv.img &&
+		px 2 member remove kv "$(field 4 node)" && wipe 4 &&
+		px 2 trim kv "$(field 2 durable)" --all || return
+	for i in 2 3 5; do stop_node $i || return; done
+	for i in 2 3 5; do run_on $i up || return; done
+	settled 3 2 3 5 && unchanged join 2 && unchanged on 5 join "$(conf 5)"
+}
+
+begin "key rotations and joins"
+ok "another member's address is refused as the host's own" wrong_address
+ok "a key file that was overwritten is reported" overwritten_key
+ok "a host joins during a rotation, and adopts no shorter retention" join_during_rotation
+ok "a host that replaces its disk resumes its rotation" disk_lost_during_rotation
+ok "a member that has missed the end of a rotation follows" member_misses_rotation
+ok "hosts restart from files that list only former members" only_departed_members
+begin "end of enroll-upkeep"
+ok "the kernel has no complaint" no_warning

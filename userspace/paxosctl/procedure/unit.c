@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Runs systemctl for paxos@GROUP.service. */
+#include <fcntl.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../cli/output.h"
+#include "step.h"
+#include "unit.h"
+
+/* Its standard output must not mix with the procedure's result. */
+static bool systemctl(const char *option, const char *verb, const struct conf *conf)
+{
+	char unit[PAXOS_NAME_MAX + sizeof("paxos@.service")];
+	const char *argv[] = { "systemctl", option, verb, unit, NULL };
+	posix_spawn_file_actions_t actions;
+	int status = 1;
+	pid_t child;
+
+	snprintf(unit, sizeof(unit), "paxos@%s.service", conf->group);
+	signal(SIGCHLD, SIG_DFL);
+	posix_spawn_file_actions_init(&actions);
+	posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+	if (!posix_spawnp(&child, *argv, &actions, NULL, (char *const *)argv, environ))
+		waitpid(child, &status, 0);
+	posix_spawn_file_actions_destroy(&actions);
+	return !status;
+}
+
+/* The unit reads the standard file, and runs in the first network namespace. */
+bool unit_exists(const struct conf *conf)
+{
+	char standard[sizeof(CONF_FOLDER "/.conf") + PAXOS_NAME_MAX];
+
+	snprintf(standard, sizeof(standard), CONF_FOLDER "/%s.conf", conf->group);
+	return !access("/run/systemd/system", F_OK) && device_same(standard, conf->path) &&
+	       device_same("/proc/self/ns/net", "/proc/1/ns/net") &&
+	       systemctl("--quiet", "cat", conf);
+}
+
+static int require(const char *option, const char *verb, const struct conf *conf)
+{
+	if (systemctl(option, verb, conf))
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "systemctl %s paxos@%s failed: see journalctl -u paxos@%s", verb,
+		    conf->group, conf->group);
+}
+
+/* systemctl does not make its link durable. */
+static void sync_links(void)
+{
+	int fd = open("/etc/systemd/system", O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0)
+		return;
+	syncfs(fd);
+	close(fd);
+}
+
+int unit_enable(const struct conf *conf)
+{
+	int code;
+
+	if (!unit_exists(conf) ||
+	    (systemctl("--quiet", "is-enabled", conf) && systemctl("--quiet", "is-active", conf)))
+		return EXIT_DONE;
+	step("enable", "starting paxos@%s now and at boot", conf->group);
+	code = require("--quiet", "enable", conf);
+	sync_links();
+	return code ?: require("--quiet", "start", conf);
+}
+
+int unit_stop(const struct conf *conf)
+{
+	return unit_exists(conf) ? require("--quiet", "stop", conf) : EXIT_DONE;
+}
+
+/* The unit may not have noticed that its node has stopped, and "start" would then do nothing. */
+int unit_restart(const struct conf *conf)
+{
+	return require("--no-block", "restart", conf);
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The systemd unit of a group. */
+#ifndef PAXOSCTL_UNIT_H
+#define PAXOSCTL_UNIT_H
+
+#include "../group/conf.h"
+
+/* Would the unit run the node of @conf? */
+bool unit_exists(const struct conf *conf);
+
+/* These return an exit status.  The first two do nothing unless the unit exists. */
+int unit_enable(const struct conf *conf);
+int unit_stop(const struct conf *conf);
+/* Does not wait for the node. */
+int unit_restart(const struct conf *conf);
+
+#endif
