@@ -4,7 +4,7 @@
 # Tiers of the acceptance and system tests.
 
 add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40 outcomes:70
-add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:400 \
+add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:600 \
 	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10 outcomes-long:450 \
 	bench-hosts:300 procedures:850 procedure-cuts:630
 add_tiers packages debian:1200 updates:2600 rpm:150 newcomer:900
@@ -42,7 +42,8 @@ tier_outcomes-long() {
 
 tier_operator() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run $(sized 1-25 "1-100 $(seq 103 6 175)")
+	with_module stock tests/acceptance/operator/run $(sized 1-25 "1-100 $(seq 103 6 175)") &&
+		with_module stock tests/acceptance/operator/run --commands "$(sized 1-7 1-40)"
 }
 
 # The power cuts must catch a node that leaves writes in the disk's cache, and for the right

@@ -224,9 +224,19 @@ def trim_all(group, node):
     return f"trim kv {node.host.status()['durable']} --all"
 
 
+def move_journal(group, node):
+    return f"resize kv {node.host.journal_file}"
+
+
+def begin_rotation(group, node):
+    return f"key rotate kv {group.new_key()}"
+
+
 COMMANDS = [
     Row(remove_member, 6),
     Row(transfer_leadership, 2),
     Row(reload_file, 1),
     Row(trim_all, 1, None, PROGRAMS),
+    Row(move_journal, 2),
+    Row(begin_rotation, 1),
 ]

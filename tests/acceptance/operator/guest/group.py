@@ -42,6 +42,7 @@ class Group:
         self.with_redis = application == "Redis"
         self.with_library = application == "libpaxos"
         self.with_locks = application == "locks"
+        self.with_machine = application == "machine"
         self.faulty = faulty  # this is a fault seed
         self.network = Network()
         self.nodes = []      # includes removed nodes that have not been erased yet
@@ -51,7 +52,10 @@ class Group:
         self.key, self.next_key, self.retain = self.new_key(), None, None
         self.retained = set()  # the `retain` settings in effect since the last check
         self.expendable = 0    # the operator has allowed trimming through this slot
-        self.load = Load(seed, lambda: [node.host for node in self.running()], application, faulty)
+        self.load = Load(seed, self.client_hosts, application, faulty)
+
+    def client_hosts(self):
+        return [node.host for node in self.running()]
 
     def running(self):
         return [node for node in self.nodes if node.config]

@@ -2,6 +2,7 @@
 """A simulated host: a network namespace, a RAM disk, a configuration file and applications."""
 
 import collections
+import contextlib
 import fcntl
 import json
 import mmap
@@ -72,9 +73,9 @@ class Host:
         result = self.paxosctl.run("status kv")
         return None if result.code else json.loads(result.text)
 
-    def install_key(self, source):
+    def install_key(self, source, name=None):
         """Copy a key file to this host, and return the path of the copy."""
-        path = f"{self.home}/{os.path.basename(source)}"
+        path = f"{self.home}/{name or os.path.basename(source)}"
         with open(source) as key, open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "w") as copy:
             copy.write(key.read())
         return path
@@ -150,6 +151,12 @@ class Host:
 
     def use_file(self):
         self.device, self.disk.normal_ms = self.journal_file, 0
+
+    def follow_resize(self):
+        """Use the journal file from now on if the configuration file names it."""
+        with contextlib.suppress(FileNotFoundError), open(self.file) as file:
+            if f"device = {self.journal_file}\n" in file.read():
+                self.use_file()
 
     def open_disk(self):
         return open(os.open(self.disk.backing, os.O_RDWR | os.O_DIRECT), "r+b", buffering=0)

@@ -12,6 +12,7 @@ import threading
 from ledger import VALUE_PREFIX, Ledger
 from paxosctl import EXIT_WITHDRAWN, Paxosctl
 from report import Failure, transcript
+from table import Tables
 
 PAUSE_S = 0.4
 BURST = 1300  # enough to trigger `retain`, which trims at least 1024 slots at a time
@@ -28,11 +29,13 @@ class Load:
     def __init__(self, seed, running_hosts, application, with_large):
         self.log = Ledger("slot")
         self.list = Ledger("count" if application == "libpaxos" else "Redis element")
+        self.tables = Tables()
         self.numbers = itertools.count(1)
         self.sizes = itertools.cycle([0, 0, 2000] if with_large else [0])
         propose = self.propose_with_retry if seed % 2 else self.propose_once
         writers = {"log": (propose, self.propose_once), "Redis": (propose, self.append_once),
-                   "libpaxos": (propose, self.count_once), "locks": (self.lock_once,)}[application]
+                   "libpaxos": (propose, self.count_once), "locks": (self.lock_once,),
+                   "machine": (self.update_once,)}[application]
         self.clients = [Client(number, write, running_hosts, seed)
                         for number, write in enumerate(writers)]
         self.turns = itertools.cycle(self.clients)
@@ -119,6 +122,9 @@ class Load:
 
     def lock_once(self, client, hosts):
         self.lock(hosts[0], connection(client, hosts[0]), 0.3)
+
+    def update_once(self, client, hosts):
+        self.tables.submit(hosts[0])
 
     def wake(self):
         """Make a client write now, so that its request races with the next command."""

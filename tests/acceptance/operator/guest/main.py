@@ -6,6 +6,7 @@ import gc
 import re
 import sys
 
+from commands import Commands
 from host import create_hosts, prepare_for_faults
 from report import Failure, comment, transcript
 from scenario import Scenario
@@ -18,14 +19,15 @@ def show_nodes(group):
                 f"{node.host.redis.log_tail()}{node.host.kv.log_tail()}")
 
 
-def run(seeds, faults, steps, only, verbose, replay):
+def run(seeds, kind, steps, only, verbose, replay):
     gc.disable()  # collecting once per seed is enough, and cheaper
     hosts, tally, failed = create_hosts(), collections.Counter(), False
     number = 0
-    if faults:
+    if kind != "procedures":
         prepare_for_faults(hosts)
     for seed in seeds:
-        case = Trial(hosts, seed) if faults else Scenario(hosts, seed, steps)
+        case = (Scenario(hosts, seed, steps) if kind == "procedures" else
+                {"faults": Trial, "commands": Commands}[kind](hosts, seed))
         if not re.search(only, case.title):
             continue
         number += 1
@@ -45,11 +47,13 @@ def run(seeds, faults, steps, only, verbose, replay):
             transcript.show()
             raise
         else:
-            writes = len(group.load.log.acknowledged) + len(group.load.list.acknowledged)
+            writes = (len(group.load.log.acknowledged) + len(group.load.list.acknowledged) +
+                      sum(group.load.tables.acknowledged.values()))
             print(f"ok {title}: {writes} acknowledged writes")
         group.network.reset()
         for node in list(group.nodes):
             group.erase(node)
+        group.load.tables.unload()
         for host in hosts:
             host.renumber(0)
         gc.collect()

@@ -3,6 +3,7 @@
 
 import collections
 import json
+import os
 import select
 import subprocess
 
@@ -17,8 +18,21 @@ Result = collections.namedtuple("Result", "code text")
 class Paxosctl:
     def __init__(self, prefix):
         # Here --force means "continue after an error". The commands do not inherit it.
+        self.prefix = prefix
         self.command = [*prefix, "paxosctl", "--force", "--batch", "-"]
         self.process = None
+
+    def pid(self):
+        """Return a process in the host's network namespace."""
+        if not self.process:
+            self.text("--version")
+        return self.process.pid
+
+    def spawn(self, command, kill_at):
+        """Start a command in its own process, which kills itself before step number `kill_at`."""
+        return subprocess.Popen([*self.prefix, "paxosctl", "--json", *command.split()],
+                                env=os.environ | {"PAXOSCTL_KILL_AT": str(kill_at or "never")},
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def text(self, command):
         """Run a command and return its standard output and standard error."""

@@ -60,6 +60,8 @@ def command(node, line):
 
 def use_log(group, node):
     load, host = group.load, node.host
+    if group.with_machine:
+        return load.tables.use(host, REQUEST_S)
     if group.with_locks:
         return load.lock(host, host.paxosctl, REQUEST_S) or command(node, "locks kv")
     for size in (0, LARGE):

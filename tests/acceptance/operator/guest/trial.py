@@ -80,6 +80,7 @@ class Trial:
         transcript.step(f"{node}: {line}")
         tally[self.command.action.__name__] += 1
         oracle.check_command(group, node, line)
+        node.host.follow_resize()
 
     def settle(self):
         transcript.step(f"settle for {SETTLE_S} s" + ", after a burst" * self.burst)
