@@ -16,7 +16,7 @@ struct paxos_failover {
 	u64 up_until_us[2];		/* the address counts as working until this time */
 	u64 configured_until_us;	/* the same for the configuration's address */
 	u64 probed;			/* the round in which the peer last probed this node */
-	u8 unanswered;			/* replies at the configuration's, since one at the user's */
+	u8 unanswered;			/* replies at only the configuration's, in a row */
 	bool superseded;		/* so many that the configuration's is the first address */
 };
 

@@ -104,7 +104,7 @@ with_systemd() {
 	# shellcheck disable=SC2016 # expanded by the fake
 	printf '%s\n' '#!/bin/sh' 'case $2 in' 'is-enabled) grep -q enable /tmp/fake/log ;;' \
 		'is-active) grep -q start /tmp/fake/log ;;' 'cat) ;;' \
-		'*) echo "$2 $3" >>/tmp/fake/log ;;' esac \
+		'*) echo "$2 $3" >>/tmp/fake/log ;;' 'esac' \
 		>/tmp/fake/systemctl && chmod +x /tmp/fake/systemctl && PATH=/tmp/fake:$PATH || return
 	PAXOSCTL_KILL_AT=enable refuses 137 "" "${command[@]}" && "${command[@]}" &&
 		grep -x "enable paxos@solo.service" /tmp/fake/log &&

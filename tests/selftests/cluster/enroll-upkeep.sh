@@ -123,8 +123,8 @@ join_during_rotation() {
 # The files are as a Windows editor saves them.
 disk_lost_during_rotation() {
 	sed -i $'1s/^/\xef\xbb\xbf/; s/$/\r/' "$(conf 1)" && new_key && rotate 4 -t 0.1 && stop_node 4 &&
-		blank 4 && sleep 1 && join 4 && rotate 1 -t 0.1 && rotate 2 -t 0.1 && rotated 1 2 4 &&
-		settled 3 1 2 4
+		blank 4 && comes_true 10 sh -c '! pidof paxosctl' && join 4 && rotate 1 -t 0.1 &&
+		rotate 2 -t 0.1 && rotated 1 2 4 && settled 3 1 2 4
 }
 
 # Host 2 accepts the new key, and stops.  The others drop the old one once a host joins without it.

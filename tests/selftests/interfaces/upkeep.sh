@@ -24,7 +24,7 @@ found() {
 	rm -rf /tmp/host? /tmp/acked /tmp/*.img
 	for i in 1 2 3; do
 		blank $i
-		configure $i "$([ $i = 1 ] && echo /tmp/1.img || disk_of $i)" 1 2 3
+		configure $i "$(if [ $i = 1 ]; then echo /tmp/1.img; else disk_of $i; fi)" 1 2 3
 		echo 'leader = never' >>"$(conf $i)"
 		with_conf $i init --size 16M || return
 	done

@@ -193,7 +193,8 @@ static int report(const struct backup *backup)
 	return step_finish(json_pack("{s:o,s:I,s:I,s:b,s:I}", "file", json_text(backup->path),
 				     "slot", (json_int_t)seen->delivered,
 				     "bytes", (json_int_t)seen->image.size,
-				     "complete", backup->complete, "trimmed", (json_int_t)seen->trim),
+				     "complete", backup->complete,
+				     "trimmed", (json_int_t)seen->trim),
 			   "%s: %" PRIu64 " bytes, through slot %" PRIu64 "%s", backup->path,
 			   seen->image.size, seen->delivered,
 			   backup->complete ? "" : "; any later values are not in it");

@@ -88,9 +88,11 @@ static int find_result(struct recovery *recovery, bool *done)
 	if (code || !seen->readable || !seen->super->alone)
 		return code;
 	before = seen->super->ancestor[0].cluster;
-	if (request->sources ? !device_label(request->source[0], &label) ||
-			       memcmp(label.cluster, before, 16) :
-	    !is_files_cluster(conf, before) && !is_files_cluster(conf, seen->super->cluster))
+	if (request->sources &&
+	    (!device_label(request->source[0], &label) || memcmp(label.cluster, before, 16)))
+		return EXIT_DONE;
+	if (!request->sources && !is_files_cluster(conf, before) &&
+	    !is_files_cluster(conf, seen->super->cluster))
 		return EXIT_DONE;
 	if (!seen->good && !is_files_cluster(conf, seen->super->cluster))
 		code = complete_superblocks(recovery);
@@ -184,7 +186,7 @@ static void find_hosts(struct recovery *recovery)
 static int check_no_rival(struct recovery *recovery, const uint8_t *own)
 {
 	const struct ipc_group_add *add = &recovery->conf.add;
-	const char *key_file[] = { add->key_file, add->next_key_file };
+	const char *const key_file[] = { add->key_file, add->next_key_file };
 	struct roster *roster = &recovery->roster;
 	char address[ADDRESS_TEXT_MAX];
 	uint8_t key[PAXOS_KEY_SIZE];
@@ -199,10 +201,13 @@ static int check_no_rival(struct recovery *recovery, const uint8_t *own)
 		if (code || !roster_says(roster, PAXOS_JOIN_ABLE) ||
 		    (own && !memcmp(own, roster->answer.cluster, 16)))
 			continue;
-		code = fail(EXIT_REFUSED, own ?
-			    "group %s was also recovered at %s, so there are two working groups now: stop one of them at once, and run paxosctl join on its host" :
-			    "group %s still has a majority at %s, or was recovered there, and recovering it here would split it: run paxosctl join instead. A separate copy of the group needs a new key",
-			    add->name, address_print(&roster->sponsor, address));
+		address_print(&roster->sponsor, address);
+		if (own)
+			code = fail(EXIT_REFUSED, "group %s was also recovered at %s, so there are two working groups now: stop one of them at once, and run paxosctl join on its host",
+				    add->name, address);
+		else
+			code = fail(EXIT_REFUSED, "group %s still has a majority at %s, or was recovered there, and recovering it here would split it: run paxosctl join instead. A separate copy of the group needs a new key",
+				    add->name, address);
 	}
 	explicit_bzero(key, sizeof(key));
 	explicit_bzero(roster->secret, sizeof(roster->secret));
@@ -333,7 +338,8 @@ static bool is_at(const struct paxos_endpoint *endpoint, const union address *ad
 	if (endpoint->port != ntohs(address->v4.sin_port))
 		return false;
 	if (address->family == AF_INET6)
-		return endpoint->family == 6 && !memcmp(endpoint->address, &address->v6.sin6_addr, 16);
+		return endpoint->family == 6 &&
+		       !memcmp(endpoint->address, &address->v6.sin6_addr, 16);
 	return endpoint->family == 4 && !memcmp(endpoint->address, &address->v4.sin_addr, 4);
 }
 

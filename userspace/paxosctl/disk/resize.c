@@ -78,7 +78,8 @@ static int choose_size(struct resize *resize, uint64_t device_size)
 		*size = is_file(resize->path) ? old : port_max(most, old);
 	if (*size > most)
 		return fail(EXIT_REFUSED, "%s has space for a journal of %" PRIu64
-			    " bytes at most, but %" PRIu64 " are needed", resize->path, most, *size);
+			    " bytes at most, but %" PRIu64 " are needed",
+			    resize->path, most, *size);
 	if (*size < old)
 		return fail(EXIT_REFUSED, "the journal has %" PRIu64
 			    " bytes and cannot shrink: replace the node instead", old);
@@ -95,7 +96,7 @@ static bool is_stalled_by_space(const struct ipc_status *status)
 	return full && status->quorum.tolerance < 0 && status->voters_up == status->voters;
 }
 
-static int stop(struct resize *resize)
+static int stop_safely(struct resize *resize)
 {
 	int code = node_look(&resize->conf, &resize->status, &resize->running);
 
@@ -176,7 +177,8 @@ static int extend(struct resize *resize)
 		code = backing_allocate(&file, resize->copy.ring_size);
 	/* The new copies must not overlap the old ones, which are in use until the switch. */
 	if (!code && size < from->image.size + PAXOS_RING_TAIL)
-		code = fail(EXIT_REFUSED, "a journal must grow by at least %u bytes", PAXOS_RING_TAIL);
+		code = fail(EXIT_REFUSED, "a journal must grow by at least %u bytes",
+			    PAXOS_RING_TAIL);
 	code = code ?: write_failed(resize, super_extend(from->image.fd, from->super, size));
 	from->image.size = size;
 	return code ?: inspect_replay(from, NULL);
@@ -186,7 +188,7 @@ static int grow(struct resize *resize)
 {
 	struct inspection *from = &resize->from;
 	struct copy *copy = &resize->copy;
-	int code = stop(resize) ?: open_source(resize) ?: extend(resize);
+	int code = stop_safely(resize) ?: open_source(resize) ?: extend(resize);
 
 	if (code)
 		return code;
@@ -272,7 +274,7 @@ static int fill_destination(struct resize *resize)
 	dormant_set(&copy->super, DORMANT_RETIRED, &note);
 	code = write_failed(resize, super_replace(fd, NULL, 0, &copy->super, copy->to.size) ?:
 				    copy_prepare(fd, &resize->super, 0, copy->ring_size)) ?:
-	       stop(resize) ?: open_source(resize) ?: copy_and_compare(resize);
+	       stop_safely(resize) ?: open_source(resize) ?: copy_and_compare(resize);
 	if (code)
 		return code;
 	dormant_set(&copy->super, DORMANT_ARRIVING, &note);
@@ -343,7 +345,7 @@ static int change_journal(struct resize *resize)
 	return grow(resize);
 }
 
-static int run(struct resize *resize)
+static int change_and_start(struct resize *resize)
 {
 	struct conf *conf = &resize->conf;
 	const struct ipc_status *status = &resize->status;
@@ -387,7 +389,7 @@ static int resize_run(const struct args *args)
 	       edit_lock(conf->path, &lock);
 	if (!code) {
 		/* Another command may have changed the file while it had the lock. */
-		code = conf_read(args->word[0], conf) ?: run(resize);
+		code = conf_read(args->word[0], conf) ?: change_and_start(resize);
 		close(lock);
 	}
 	free(resize->from.live);

@@ -234,7 +234,7 @@ static int create_run(const struct args *args)
 
 #define OPTIONS_OF struct host
 static const struct option_row create_options[] = {
-	HOST_OPTIONS,
+#include "options.h"
 	{ "tie-breaker", "HOST", "this listed host votes, but never leads or runs the application",
 	  AS_TEXT(tie_breaker_host) },
 	{ 0 },

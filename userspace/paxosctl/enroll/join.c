@@ -140,10 +140,10 @@ static int adopt_settings(struct host *host)
 {
 	const struct paxos_join_answer *answer = &host->roster.answer;
 	bool locks = answer->flags & PAXOS_JOIN_EXCLUSIVE && !answer->kernel;
+	enum kind reserved = locks ? KIND_LOCKS : answer->kernel ? KIND_MACHINE : KIND_UNSET;
 	struct ipc_group_add *add = &host->conf.add;
 
-	if (host->kind && (locks != (host->kind == KIND_LOCKS) ||
-			   !answer->kernel != (host->kind != KIND_MACHINE)))
+	if (host->kind && host->kind != reserved && (reserved || host->kind >= KIND_LOCKS))
 		return fail(EXIT_REFUSED, "group %s is for another kind of application than --for",
 			    host->conf.group);
 	add->locks = locks;
@@ -431,7 +431,8 @@ static int complete_second_network(struct host *host)
 				.address = member->first, .second = member->second,
 			};
 
-			if (!lacks_second(&status, member) || conf_find_peer(&host->conf, peer.node))
+			if (!lacks_second(&status, member) ||
+			    conf_find_peer(&host->conf, peer.node))
 				continue;
 			if (peer.address.family && peer.second.family)
 				code = host_add_peer(host, &peer);
@@ -472,7 +473,7 @@ int host_join(struct host *host)
 	return code ?: host_finish(host);
 }
 
-static int join(struct host *host)
+static int find_and_join(struct host *host)
 {
 	uint8_t key[PAXOS_KEY_SIZE];
 	int code = host_open(host);
@@ -494,7 +495,7 @@ static int join(struct host *host)
 
 static int join_run(const struct args *args)
 {
-	return host_run(args, 0, PAXOS_VOTERS_MAX, join);
+	return host_run(args, 0, PAXOS_VOTERS_MAX, find_and_join);
 }
 
 #define OPTIONS_OF struct host
@@ -504,7 +505,7 @@ static const struct option_row join_options[] = {
 	{ "learner", NULL, "do not become a voter", AS_FLAG(learner) },
 	{ "tie-breaker", NULL, "vote, but never lead or run the application",
 	  AS_FLAG(tie_breaker) },
-	HOST_OPTIONS,
+#include "options.h"
 	{ 0 },
 };
 

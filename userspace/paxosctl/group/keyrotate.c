@@ -395,7 +395,8 @@ static int report(const struct rotation *rotation)
 	text_key(rotation->id, key);
 	result = json_pack("{s:s,s:s?,s:s,s:o}", "group", group,
 			   "key", rotation->running ? key : NULL,
-			   "stage", stages[complete ? STAGE_SETTLED : rotation->stage ?: STAGE_SENDING],
+			   "stage",
+			   stages[complete ? STAGE_SETTLED : rotation->stage ?: STAGE_SENDING],
 			   "pending", pending);
 	if (complete)
 		return step_finish(result, "group %s: this host has only the new key", group);
@@ -407,7 +408,7 @@ static int report(const struct rotation *rotation)
 			   "its node is in contact with the group");
 }
 
-static int rotate(struct rotation *rotation)
+static int take_steps(struct rotation *rotation)
 {
 	uint64_t wait_us = (settings.timeout_ms ?: PATIENCE_MS) * 1000ull;
 	uint64_t end_us = now_us() + wait_us;
@@ -445,7 +446,7 @@ static int key_rotate_run(const struct args *args)
 	step_reset();
 	/* Reachable members are never cut off. */
 	settings.force = false;
-	code = code ?: rotate(&rotation);
+	code = code ?: take_steps(&rotation);
 	settings.force = rotation.skip_absent;
 	explicit_bzero(key, sizeof(key));
 	if (rotation.running)

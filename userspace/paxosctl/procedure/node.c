@@ -18,7 +18,7 @@
 /* The procedure prints one result of its own.  Errors and warnings still appear. */
 static int run_quietly(const struct command *command, const char *first, const char *second)
 {
-	char *word[] = { (char *)first, (char *)second, NULL };
+	char *word[3] = { (char *)first, (char *)second, NULL };
 	const struct args args = { .command = command, .count = second ? 2 : 1, .word = word };
 	int saved = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
 	int null = open("/dev/null", O_WRONLY | O_CLOEXEC);

@@ -15,7 +15,7 @@
 static bool systemctl(const char *option, const char *verb, const struct conf *conf)
 {
 	char unit[PAXOS_NAME_MAX + sizeof("paxos@.service")];
-	const char *argv[] = { "systemctl", option, verb, unit, NULL };
+	const char *const argv[] = { "systemctl", option, verb, unit, NULL };
 	posix_spawn_file_actions_t actions;
 	int status = 1;
 	pid_t child;
