@@ -28,6 +28,14 @@ class Lines:
 class Text:
     """What all of it is like."""
     pattern: str
+    stderr: str = ""
+
+
+class OnTmpfs(dict):
+    """The shape of a result that comes with the warning about a journal on tmpfs."""
+
+
+NO_KEY = "paxosctl: warning: without --key-file, any host on the network can read and change the log\n"
 
 
 # Here each command is tried on a group that is not there, and by somebody without rights.
@@ -255,7 +263,8 @@ STORY = [
     (1, "config check /tmp/common/kv.conf", 0, {**CHECKED, "node": 1, "listen": "10.1.0.1:7400"}),
     (1, "config check /tmp/sealed.conf", 0, {**CHECKED, "group": "sealed", "key_file": "/tmp/kv.key"}),
     (1, "config check /tmp/bad.conf", 1, "/tmp/bad.conf:4: unknown key 'insecur'"),
-    (1, "config new /dev/vda 10.1.0.1:7400 10.1.0.2:7400", 0, Text(r"(?s)\[group\]\ndevice = .*")),
+    (1, "config new /dev/vda 10.1.0.1:7400 10.1.0.2:7400", 0,
+     Text(r"(?s)\[group\]\ndevice = .*", NO_KEY)),
     (1, "config new /dev/vda 10.1.0.1:7400 --key-file /etc/paxos/kv.key", 0,
      Text(r"(?s)\[group\]\n.*\nkey_file = /etc/paxos/kv.key\n\n.*")),
     (1, "config new /dev/vda 10.1.0.1:7400 --key-file kv.key", 1, "an absolute path"),
@@ -538,7 +547,7 @@ STORY = [
     (1, "inspect /dev/vda", 4, INSPECTED),
 
     # A lock group of one node.
-    (1, "config new /dev/vda 10.1.0.1:7400 --locks", 0, Text(r"(?s).*\nlocks = yes\n.*")),
+    (1, "config new /dev/vda 10.1.0.1:7400 --locks", 0, Text(r"(?s).*\nlocks = yes\n.*", NO_KEY)),
     f"paxosctl format /dev/vda --cluster {CLUSTER} --node 1 --voters 1 --size 16M --force",
     (1, f"{LOCK_ADD} --retain 5", 1, "--retain cannot be combined with --locks"),
     (1, LOCK_ADD, 6, "needs the paxos_lock kernel module"),
@@ -626,7 +635,7 @@ STORY = [
 
     # Groups for other kernel modules.
     (1, "config new /dev/vda 10.1.0.1:7400 --kernel exclusive", 0,
-     Text(r"(?s).*\nkernel = exclusive\n.*")),
+     Text(r"(?s).*\nkernel = exclusive\n.*", NO_KEY)),
     (1, f"{LOCK_ADD} --kernel machine", 1, "--locks cannot be combined with --kernel"),
     (1, "sandbox up --locks --kernel machine", 1, "--locks cannot be combined with --kernel"),
     (1, "sandbox up 2 --kernel machine --gid nogroup --size 16M", 0, {**SANDBOX, "created": True}),
@@ -640,14 +649,14 @@ STORY = [
     (1, "config new /dev/vda 10.1.0.1 --key-file /tmp/spare.key --output /tmp/spare.conf", 0, Text("")),
     (1, "config new /dev/vda 10.1.0.1 --output /tmp/spare.conf", 2, "exists"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img --size 16M --for raw "
-        "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, ENROLLED),
+        "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, OnTmpfs(ENROLLED)),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --force", 0, {**ENROLLED, "changed": False}),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --tie-breaker 10.1.0.9", 1, "several listed hosts"),
     (2, "join /tmp/two/made.conf 10.1.0.1:7470 --device /tmp/two.img --size 16M --for raw --gid 1234 "
-        "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, ENROLLED),
+        "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, OnTmpfs(ENROLLED)),
     (3, "join /tmp/three/made.conf 10.1.0.1:7470", 5, "copy the group's key"),
     (3, "join /tmp/three/made.conf 10.1.0.1:7470 --device /tmp/three.img --key-file /tmp/made.key "
-        "--replace 2 --tie-breaker --force", 0, ENROLLED),
+        "--replace 2 --tie-breaker --force", 0, OnTmpfs(ENROLLED)),
     "px 3 down made; px 2 down made; px 1 down made; rm /tmp/{one,two,three}.img",
     (1, "completion bash", 0, Text(r"(?s)declare -gA _paxosctl_table=.*")),
     (1, "completion zsh", 0, Text(r"(?s)#compdef paxosctl\n.*")),
@@ -676,9 +685,9 @@ STORY = [
     "modprobe loop; px 4 up /tmp/solo/solo.conf && px 4 -t 60 propose solo value",
     (4, "key rotate /tmp/solo/solo.conf /tmp/next.key --force", 0,
      {**STEPS, "group": "solo", "key": KEY, "stage": "complete", "pending": []}),
-    (4, "resize /tmp/solo/solo.conf --size 17M", 4, "only --force accepts an outage"),
+    (4, "resize /tmp/solo/solo.conf --size 17M -j", 4, "only --force accepts an outage"),
     (4, "resize /tmp/solo/solo.conf --size 17M --force", 0,
-     {**STEPS, "group": "solo", "node": 1, "device": "/tmp/solo.img", "ring_bytes": 17 << 20}),
+     OnTmpfs(STEPS, group="solo", node=1, device="/tmp/solo.img", ring_bytes=17 << 20)),
     (4, "backup solo /tmp/backup.log -t 60", 0,
      {**STEPS, **BACKED_UP, "file": "/tmp/backup.log", "trimmed": 0}),
     "px 4 down solo && mv /tmp/solo.img /tmp/lost.img",
