@@ -103,7 +103,7 @@ bool conf_parse_second(const char *value, struct conf_peer *peer);
 /* As address_hint(), for those two. */
 const char *conf_address_hint(const char *value);
 
-/* The same of a file that is not there yet: @text, which is changed, would be that of group @name. */
+/* Parses @text, which is changed, as the future file of group @name. */
 int conf_read_text(const char *name, char *text, struct conf *conf);
 
 /* An error about @line (0: the whole file); returns @code. */
