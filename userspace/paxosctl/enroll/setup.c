@@ -273,7 +273,7 @@ int host_start(struct host *host, struct ipc_status *status)
 
 	if (!code && (!up->running || up_is_incomplete(up))) {
 		step("start", "starting node %u", host->disk.node);
-		code = up_prepare(up) ?: up_start(up);
+		code = file_sync(host->conf.add.key_file) ?: up_prepare(up) ?: up_start(up);
 		if (!code)
 			rotation_resume(&up->conf);
 	}

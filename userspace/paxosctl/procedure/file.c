@@ -154,6 +154,16 @@ int file_rename(const char *from, const char *to)
 	return report("replace", to, rename(from, to) ? -errno : sync_directory(to));
 }
 
+int file_sync(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	int error = fd < 0 || (fsync(fd) && errno != EINVAL) ? -errno : sync_directory(path);
+
+	if (fd >= 0)
+		close(fd);
+	return report("sync", path, error);
+}
+
 int file_remove(const char *path)
 {
 	return report("remove", path,

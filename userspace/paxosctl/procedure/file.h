@@ -14,6 +14,8 @@ int file_create(const char *path, const void *bytes, size_t length);
 int file_replace(const char *path, const void *bytes, size_t length);
 /* Renames a file within its directory. */
 int file_rename(const char *from, const char *to);
+/* Makes a file that another program wrote durable. */
+int file_sync(const char *path);
 /* Succeeds if @path does not exist. */
 int file_remove(const char *path);
 
