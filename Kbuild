@@ -57,7 +57,7 @@ paxos-y += $(addprefix kmod/core/membership/, \
 
 paxos_lock-y := \
 	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \
-	kmod/lock/lineage.o kmod/lock/holder.o kmod/lock/device.o
+	kmod/lock/lineage.o kmod/lock/netdev.o kmod/lock/holder.o kmod/lock/device.o
 
 ccflags-y := -I$(src)/include -I$(src)/include/uapi -DPAXOS_INLINE_BUFFERS
 

@@ -84,8 +84,11 @@ static struct paxos_lock_detail describe_row(const struct lock_row *row, u64 now
 
 	memcpy(detail.entry.name, request->name, sizeof(detail.entry.name));
 	if (claim) {
-		detail.pid = pid_vnr(container_of(claim, struct lock_holder, claim)->requester);
-		detail.left_ms = claim->deadline > now ? claim->deadline - now : 0;
+		const struct lock_holder *holder = container_of(claim, struct lock_holder, claim);
+
+		detail.pid = pid_vnr(holder->requester);
+		if (claim->deadline > now && !lock_fence_has_fired(&holder->fence))
+			detail.left_ms = claim->deadline - now;
 	}
 	return detail;
 }
@@ -190,23 +193,22 @@ static int status_ioctl(struct client *client, void __user *user)
 	return copy_to_user(user, &answer, sizeof(answer)) ? -EFAULT : 0;
 }
 
-static int linger_ioctl(struct client *client, const u32 __user *user)
+static int signal_lineage(struct lock_holder *holder, u32 signal)
 {
-	u32 ms;
-
-	if (get_user(ms, user))
-		return -EFAULT;
-	return client->holder ? lock_holder_linger(client->holder, ms) : -ENOENT;
+	return lock_lineage_signal(&holder->fence.lineage, signal);
 }
 
-static int signal_ioctl(struct client *client, const u32 __user *user)
+/* An ioctl that passes one number to the descriptor's request. */
+static int holder_ioctl(struct client *client, const u32 __user *user,
+			int (*call)(struct lock_holder *holder, u32 number))
 {
-	u32 signal;
+	u32 number;
 
-	if (get_user(signal, user))
+	if (!client->space)
+		return -EBADFD;
+	if (get_user(number, user))
 		return -EFAULT;
-	return client->holder ? lock_lineage_signal(&client->holder->fence.lineage, signal) :
-				-ENOENT;
+	return client->holder ? call(client->holder, number) : -ENOENT;
 }
 
 static long dispatch_ioctl(struct client *client, unsigned int cmd, void __user *user)
@@ -223,9 +225,13 @@ static long dispatch_ioctl(struct client *client, unsigned int cmd, void __user 
 		return client->space ? list_ioctl(client, user, sizeof(struct paxos_lock_detail)) :
 				       -EBADFD;
 	case PAXOS_LOCK_LINGER:
-		return client->space ? linger_ioctl(client, user) : -EBADFD;
+		return holder_ioctl(client, user, lock_holder_linger);
 	case PAXOS_LOCK_SIGNAL:
-		return client->space ? signal_ioctl(client, user) : -EBADFD;
+		return holder_ioctl(client, user, signal_lineage);
+	case PAXOS_LOCK_FEED:
+		return holder_ioctl(client, user, lock_holder_feed);
+	case PAXOS_LOCK_NETDEV:
+		return holder_ioctl(client, user, lock_holder_add_netdev);
 	case PAXOS_LOCK_ACQUIRE:
 		return client->space ? acquire_ioctl(client, user) : -EBADFD;
 	case PAXOS_LOCK_STATUS:

@@ -206,8 +206,10 @@ static bool check_fence(struct lock_fence *fence, u64 now)
 		set_bit(FENCE_EMPTIED, &fence->flags);
 		return false;
 	}
-	if (!test_and_set_bit(FENCE_KILLED, &fence->flags))
+	if (!test_and_set_bit(FENCE_KILLED, &fence->flags)) {
 		atomic64_inc(&fence->counters->fenced);
+		lock_netdev_delete(&fence->netdev);
+	}
 	if (now >= fence->deadline_ms + fence->margin_ms &&
 	    !test_bit(FENCE_EMPTIED, &fence->flags) &&
 	    !test_and_set_bit(FENCE_OVERDUE, &fence->flags)) {
@@ -451,6 +453,7 @@ void lock_fence_close(struct lock_fence *fence)
 	if (lock_fence_has_fired(fence))
 		synchronize_rcu();
 	flush_work(&fence->kill_work);
+	lock_netdev_close(&fence->netdev);
 	if (fence->events_head)
 		remove_wait_queue(fence->events_head, &fence->events_entry);
 	if (fence->events)

@@ -8,6 +8,7 @@
 #include <linux/workqueue.h>
 
 #include "lineage.h"
+#include "netdev.h"
 
 struct lock_fence_counters {
 	atomic64_t fenced, overdue;
@@ -23,6 +24,7 @@ struct lock_fence {
 
 	struct cgroup *cgroup;
 	struct lock_lineage lineage;		/* the caller sets its ended() */
+	struct lock_netdev netdev;		/* the caller may open it */
 	bool may_follow;			/* the caller may kill any of its descendants */
 	struct file *kill, *events;
 	poll_table poll;

@@ -183,6 +183,59 @@ int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *a
 	return fd;
 }
 
+/* Set the fence to the end of the lease, or to the deadline of the feed if that comes first. */
+void lock_holder_sync(struct lock_holder *holder)
+{
+	struct lock_feed *feed = &holder->feed;
+	u64 deadline = holder->claim.deadline;
+
+	lockdep_assert_held(&holder->space->lock);
+	if (deadline && feed->ms && !feed->until)
+		feed->until = lock_now_ms() + feed->ms;
+	lock_fence_set(&holder->fence, feed->until ? min(deadline, feed->until) : deadline);
+}
+
+/* While this is true, the holder has not been retired. */
+static bool is_held(struct lock_holder *holder)
+{
+	lockdep_assert_held(&holder->space->lock);
+	return holder->claim.state == PAXOS_LOCK_HELD && !lock_fence_is_over(&holder->fence);
+}
+
+int lock_holder_feed(struct lock_holder *holder, u32 ms)
+{
+	bool active;
+
+	if (!ms || ms > PAXOS_LOCK_TIME_MAX_MS)
+		return -ERANGE;
+	spin_lock(&holder->space->lock);
+	active = !lock_is_note(&holder->claim.request) && !lock_fence_has_fired(&holder->fence) &&
+		 (lock_claim_waits(&holder->claim) || is_held(holder));
+	if (active) {
+		holder->feed = (struct lock_feed) { .ms = ms };
+		lock_holder_sync(holder);
+	}
+	spin_unlock(&holder->space->lock);
+	return active ? 0 : -ENOENT;
+}
+
+int lock_holder_add_netdev(struct lock_holder *holder, u32 index)
+{
+	struct lock_fence *fence = &holder->fence;
+	int err;
+
+	if (!ns_capable(current->nsproxy->net_ns->user_ns, CAP_NET_ADMIN))
+		return -EPERM;
+	spin_lock(&holder->space->lock);
+	err = is_held(holder) ? lock_netdev_open(&fence->netdev, index) : -ENOENT;
+	/* Either the timer finds the device, or this finds that the fence has fired. */
+	smp_mb();
+	if (!err && lock_fence_has_fired(fence))
+		lock_netdev_delete(&fence->netdev);
+	spin_unlock(&holder->space->lock);
+	return err;
+}
+
 int lock_holder_linger(struct lock_holder *holder, u32 ms)
 {
 	bool held;
@@ -190,7 +243,7 @@ int lock_holder_linger(struct lock_holder *holder, u32 ms)
 	if (ms > PAXOS_LOCK_TIME_MAX_MS)
 		return -ERANGE;
 	spin_lock(&holder->space->lock);
-	held = holder->claim.state == PAXOS_LOCK_HELD && !lock_fence_is_over(&holder->fence);
+	held = is_held(holder);
 	if (held)
 		holder->linger_until = lock_now_ms() + ms;
 	spin_unlock(&holder->space->lock);
@@ -205,6 +258,9 @@ struct paxos_lock_status lock_holder_status(struct lock_holder *holder)
 	lock_space_collect(holder->space, &holder->claim);
 	status.token = holder->claim.request.token;
 	status.state = holder->claim.state;
+	if (holder->feed.ms && lock_fence_has_fired(&holder->fence) &&
+	    READ_ONCE(holder->fence.deadline_ms) < holder->claim.deadline)
+		status.flags = PAXOS_LOCK_UNFED;
 	spin_unlock(&holder->space->lock);
 	/* The fence's timer does not update the state machine, so check the fence too. */
 	if (lock_fence_has_fired(&holder->fence))

@@ -55,7 +55,7 @@ static void sync_fences(struct lock_space *space)
 
 	lockdep_assert_held(&space->lock);
 	for (claim = m->claims; claim; claim = claim->next)
-		lock_fence_set(&holder_of(claim)->fence, claim->deadline);
+		lock_holder_sync(holder_of(claim));
 	if (space->announced != m->changes)
 		queue_work(step_queue, &space->announce);
 	space->announced = m->changes;

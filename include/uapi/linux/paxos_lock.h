@@ -88,12 +88,13 @@ enum paxos_lock_state {
 };
 
 #define PAXOS_LOCK_ESCAPED	(1U << 0)	/* fenced because a process left the cgroup */
+#define PAXOS_LOCK_UNFED	(1U << 1)	/* fenced at the deadline of PAXOS_LOCK_FEED */
 
 /**
  * struct paxos_lock_status - the request that was made through this descriptor
  * @token: the fencing token once the lock was granted, or 0.  Only @state shows if it is held
  * @state: enum paxos_lock_state
- * @flags: PAXOS_LOCK_ESCAPED
+ * @flags: PAXOS_LOCK_ESCAPED or PAXOS_LOCK_UNFED
  * @reserved: the same field, for programs that use this name
  */
 struct paxos_lock_status {
@@ -131,7 +132,7 @@ struct paxos_lock_entry {
  * @entry: the replicated part
  * @age_ms: the time since this node entered it in its table
  * @pid: for a request of this node, the process that made it, in the reader's PID namespace; or 0
- * @left_ms: for a holder on this node, the rest of its lease; or 0
+ * @left_ms: for a holder on this node that has not been fenced, the rest of its lease; or 0
  */
 struct paxos_lock_detail {
 	struct paxos_lock_entry entry;
@@ -266,5 +267,20 @@ struct paxos_lock_table {
  * EOPNOTSUPP: the kernel has no tracepoints.
  */
 #define PAXOS_LOCK_SIGNAL	_IOW(PAXOS_LOCK_IOCTL, 0x88, __u32)
+
+/*
+ * Fence the holder of this descriptor's request that many milliseconds from now, or from the grant
+ * if it is still waiting.  Each call replaces that deadline, so a supervisor repeats it while the
+ * holder should run.  It never extends the lease.  ENOENT: the descriptor has no request for a
+ * lock, or the request has ended; ERANGE: the time is 0 or exceeds PAXOS_LOCK_TIME_MAX_MS.
+ */
+#define PAXOS_LOCK_FEED		_IOW(PAXOS_LOCK_IOCTL, 0x89, __u32)
+
+/*
+ * Delete the tun device with this interface index, and so its addresses, if the holder is fenced.
+ * Needs CAP_NET_ADMIN in the caller's network namespace, where the device is.  ENOENT: the
+ * descriptor holds no lock; ENODEV: no such tun device; EALREADY: the lock has a device.
+ */
+#define PAXOS_LOCK_NETDEV	_IOW(PAXOS_LOCK_IOCTL, 0x8a, __u32)
 
 #endif /* _UAPI_LINUX_PAXOS_LOCK_H */

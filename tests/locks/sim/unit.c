@@ -173,6 +173,7 @@ static void the_device_has_its_golden_numbers(void)
 	expect(PAXOS_LOCK_ATTACH == 0x4020b980 && PAXOS_LOCK_DETACH == 0x4020b981);
 	expect(PAXOS_LOCK_SELECT == 0x4020b982 && PAXOS_LOCK_LIST == 0xc090b983);
 	expect(PAXOS_LOCK_ACQUIRE == 0x4048b984 && PAXOS_LOCK_STATUS == 0x8010b985);
+	expect(PAXOS_LOCK_FEED == 0x4004b989 && PAXOS_LOCK_NETDEV == 0x4004b98a);
 	expect(sizeof(struct paxos_lock_entry) == 72);
 	expect(PAXOS_LOCK_NONBLOCK == 1 && PAXOS_LOCK_RESET == 2);
 	expect(PAXOS_LOCK_FIRST == 1 && PAXOS_LOCK_CHALLENGED == 2);

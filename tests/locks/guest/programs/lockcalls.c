@@ -134,7 +134,7 @@ static void check_unbound(void)
 		expect(-ENOENT, lockdev_group_call(device, commands[i], ""), "empty group");
 		expect(-EBADFD, lockdev_call(device, commands[3 + i], guard - PAGE), "unbound");
 	}
-	expect(-ENOTTY, lockdev_call(device, PAXOS_LOCK_SIGNAL + 1, guard - PAGE), "unknown ioctl");
+	expect(-ENOTTY, lockdev_call(device, PAXOS_LOCK_NETDEV + 1, guard - PAGE), "unknown ioctl");
 	expect(POLLERR, events(device), "poll while unbound");
 	expect(0, lockdev_group_call(device, PAXOS_LOCK_ATTACH, LOCKDEV_GROUP), "second attach");
 }
@@ -219,14 +219,19 @@ static void check_note(const struct paxos_lock_acquire *held)
 	int device = change.fd;
 
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger without a request");
+	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed without a request");
 	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &note), "post");
 	expect(-ERANGE, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger too long");
+	expect(-ERANGE, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed too long");
+	expect(-ERANGE, lockdev_call(device, PAXOS_LOCK_FEED, &(unsigned int) { 0 }), "feed 0");
 	expect(-EFAULT, lockdev_call(device, PAXOS_LOCK_LINGER, guard_page() - 1), "truncated time");
 	while (!must(lockdev_call(device, PAXOS_LOCK_DESCRIBE, &table), "describe") &&
 	       table.count < 2)
 		poll(&change, 1, -1);
 	ms = 1;
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger with a note");
+	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed a note");
+	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_NETDEV, &ms), "device for a note");
 	expect(PAXOS_LOCK_QUEUED, lockdev_status(device).state, "state of a note");
 	expect(PAXOS_LOCK_NOTE | PAXOS_LOCK_ADMIN, rows[1].entry.flags, "flags of a note");
 	expect(getpid(), rows[0].pid, "pid");
