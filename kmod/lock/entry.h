@@ -56,8 +56,8 @@ struct lock_request {
 };
 
 /*
- * A note is a request with one of these terms.  No module has ever let a user choose so short a
- * term, and all of them preserve it in checkpoints, so the mark cannot be forged or lost.
+ * A note is a request with one of these terms.  No module has ever given a lock such a term, and
+ * all of them preserve it in checkpoints, so the mark cannot be forged or lost.
  */
 #define LOCK_TERM_NOTE		2001
 #define LOCK_TERM_ADMIN_NOTE	2002
@@ -65,6 +65,14 @@ struct lock_request {
 static inline bool lock_is_note(const struct lock_request *request)
 {
 	return request->term_ms == LOCK_TERM_NOTE || request->term_ms == LOCK_TERM_ADMIN_NOTE;
+}
+
+/* The term of a lock.  A longer one only delays an eviction, so it can avoid the marks of notes. */
+static inline u32 lock_term_ms(u32 lease_ms, u32 margin_ms)
+{
+	u32 ms = lease_ms + margin_ms;
+
+	return ms == LOCK_TERM_NOTE || ms == LOCK_TERM_ADMIN_NOTE ? LOCK_TERM_ADMIN_NOTE + 1 : ms;
 }
 
 struct lock_entry {

@@ -85,7 +85,7 @@ static int check_args(const struct lock_space *space, const struct paxos_lock_ac
 static u32 term_of(const struct paxos_lock_acquire *args)
 {
 	if (args->flags != PAXOS_LOCK_POST)
-		return args->lease_ms + args->margin_ms;
+		return lock_term_ms(args->lease_ms, args->margin_ms);
 	return ns_capable_noaudit(current->nsproxy->net_ns->user_ns, CAP_NET_ADMIN) ?
 	       LOCK_TERM_ADMIN_NOTE : LOCK_TERM_NOTE;
 }

@@ -459,6 +459,18 @@ static u32 renewal_limit_ms(const struct lock_machine *m)
 	return limit_ms < LOCK_BARRIER_MAX_MS ? limit_ms : LOCK_BARRIER_MAX_MS;
 }
 
+/* One barrier renews all leases, so the shortest one decides.  Notes have no lease. */
+static u32 renewal_period_ms(const struct lock_machine *m)
+{
+	const struct lock_claim *claim;
+	u32 period_ms = LOCK_RENEW_MS;
+
+	for (claim = m->claims; claim; claim = claim->next)
+		if (claim->lease_ms && lock_renew_ms(claim->lease_ms) < period_ms)
+			period_ms = lock_renew_ms(claim->lease_ms);
+	return period_ms;
+}
+
 /* Call this after any change, and at least every lock_tick_ms() while there are rows or claims. */
 void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	       struct lock_output *out)
@@ -476,7 +488,7 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	for (claim = m->claims; claim; claim = claim->next)
 		barrier |= lock_claim_waits(claim) || claim->state == PAXOS_LOCK_HELD;
 	out->barrier = barrier && m->slot >= m->barrier_slot &&
-		       (!m->barrier_began || now >= m->barrier_began + LOCK_RENEW_MS);
+		       (!m->barrier_began || now >= m->barrier_began + renewal_period_ms(m));
 	out->barrier_ms = renewal_limit_ms(m);
 	/* The rows that a replay passes through need no commands. */
 	if (!m->confirmed)

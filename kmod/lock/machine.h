@@ -10,6 +10,8 @@
 #include "entry.h"
 
 #define LOCK_RENEW_MS		500
+#define LOCK_SHORT_LEASE_MS	2500	/* a shorter lease is renewed more often */
+#define LOCK_LEASE_MIN_MS	500
 #define LOCK_RETRY_MS		1000	/* a command is repeated until it takes effect */
 #define LOCK_BARRIER_MAX_MS	10000	/* a barrier in flight keeps the module loaded */
 #define LOCK_AUDIT_MS		60000	/* a waiter challenges even a holder that looks healthy */
@@ -96,12 +98,23 @@ static inline bool lock_claim_waits(const struct lock_claim *claim)
 	return claim->state == PAXOS_LOCK_PENDING || claim->state == PAXOS_LOCK_QUEUED;
 }
 
-/* An election takes up to two timeouts, and may have to be repeated once. */
+/* The time between the starts of two renewals. */
+static inline u32 lock_renew_ms(u32 lease_ms)
+{
+	return lease_ms < LOCK_SHORT_LEASE_MS ? lease_ms / 10 : LOCK_RENEW_MS;
+}
+
+/*
+ * An election takes up to two timeouts, and may have to be repeated once.  A lease must outlast
+ * that and two of its renewal periods.
+ */
 static inline u32 lock_lease_min_ms(u32 election_ms)
 {
 	u32 ms = 4 * election_ms + 2 * LOCK_RENEW_MS;
 
-	return ms > 5 * LOCK_RENEW_MS ? ms : 5 * LOCK_RENEW_MS;
+	if (ms > LOCK_SHORT_LEASE_MS)
+		return ms;
+	return 5 * election_ms > LOCK_LEASE_MIN_MS ? 5 * election_ms : LOCK_LEASE_MIN_MS;
 }
 
 /* The longest time between two steps while there are rows or claims.  A take-over waits for two. */

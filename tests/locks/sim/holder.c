@@ -20,7 +20,7 @@ struct holder *holder_new(struct host *host, const struct wish *wish)
 	holder->continues_us = sim->now_us + wish->stopped_us;
 	holder->dying_ms = sim_below(sim, 4) ? wish->margin_ms : sim_below(sim, wish->margin_ms);
 	holder->claim.request.name[0] = wish->name;
-	holder->claim.request.term_ms = wish->lease_ms + wish->margin_ms;
+	holder->claim.request.term_ms = lock_term_ms(wish->lease_ms, wish->margin_ms);
 	holder->claim.lease_ms = wish->lease_ms;
 	holder->claim.nonblock = wish->nonblock;
 	return holder;

@@ -8,6 +8,7 @@
 
 #define EXTRA_LEASE_MS	3000u	/* above the shortest lease */
 #define MARGIN_MAX_MS	2000u
+#define FAST_SEEDS	8	/* one in so many has leases of about half a second */
 #define HOLD_MAX_US	(12 * SECOND_US)
 #define OUTAGE_MAX_US	(12 * SECOND_US)
 
@@ -25,7 +26,11 @@ static void configure(struct sim *sim)
 	struct config *config = &sim->config;
 
 	config->drift_permille = DRIFT_PERMILLE;
-	config->election_ms = sim_between(sim, 300, 1000);
+	/* In mode basic, frequent barriers preempt each other. */
+	if (sim->seed % FAST_SEEDS == 1 && config->mode != PAXOS_MODE_BASIC)
+		config->election_ms = sim_between(sim, 100, 120);
+	else
+		config->election_ms = sim_between(sim, 300, 1000);
 	config->heartbeat_ms = config->election_ms / sim_between(sim, 4, 6);
 	config->end_us = sim_between(sim, 25, 45) * SECOND_US;
 	config->deliveries = 20000;

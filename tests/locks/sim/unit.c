@@ -348,6 +348,58 @@ static void a_lease_counts_from_the_start_of_its_barrier(void)
 	expect(claim.state == PAXOS_LOCK_HELD && claim.deadline == began + LEASE_MS);
 }
 
+static bool renews_after(u32 ms)
+{
+	bool early;
+
+	barrier();
+	d.now += ms - 1;
+	step(&leader);
+	early = out.barrier;
+	d.now++;
+	step(&leader);
+	return !early && out.barrier;
+}
+
+static void the_shortest_lease_sets_the_renewal_period(void)
+{
+	struct lock_claim note = { .request = { .term_ms = LOCK_TERM_NOTE, .name = "n" } };
+	struct lock_claim fast = { .request = { .term_ms = 600, .name = "f" }, .lease_ms = 500 };
+	struct lock_claim usual;
+
+	begin();
+	enqueue(&usual);
+	expect(lock_add(m, &note) && renews_after(500));
+	expect(lock_add(m, &fast) && renews_after(50));
+	lock_remove(m, &fast);
+	expect(renews_after(500));
+}
+
+static void a_lease_outlasts_two_elections_and_two_renewals(void)
+{
+	u32 election_ms, lease_ms;
+
+	for (election_ms = 1; election_ms <= 3000; election_ms++) {
+		lease_ms = lock_lease_min_ms(election_ms);
+		expect(lease_ms >= 4 * election_ms + 2 * lock_renew_ms(lease_ms));
+		expect(lease_ms >= 2500 || 2500 >= 4 * election_ms + 2 * lock_renew_ms(2500));
+		expect(lock_renew_ms(lease_ms) + lock_tick_ms(election_ms) < lease_ms / 4);
+	}
+	expect(lock_lease_min_ms(100) == 500 && lock_lease_min_ms(1000) == 5000);
+	expect(lock_lease_min_ms(2000) == 9000);
+}
+
+static void no_lock_has_the_term_of_a_note(void)
+{
+	struct lock_request request;
+	u32 lease_ms;
+
+	for (lease_ms = LOCK_LEASE_MIN_MS; lease_ms < LEASE_MS; lease_ms++) {
+		request.term_ms = lock_term_ms(lease_ms, 100);
+		expect(!lock_is_note(&request) && request.term_ms >= lease_ms + 100);
+	}
+}
+
 static void an_expired_lease_is_not_revived(void)
 {
 	struct lock_claim claim;
@@ -655,6 +707,9 @@ int main(void)
 	RUN(a_nonblocking_request_does_not_wait);
 	RUN(a_held_lock_writes_nothing);
 	RUN(a_lease_counts_from_the_start_of_its_barrier);
+	RUN(the_shortest_lease_sets_the_renewal_period);
+	RUN(a_lease_outlasts_two_elections_and_two_renewals);
+	RUN(no_lock_has_the_term_of_a_note);
 	RUN(an_expired_lease_is_not_revived);
 	RUN(an_eviction_applies_only_to_its_own_challenge);
 	RUN(a_request_of_an_earlier_attach_is_not_inherited);
