@@ -139,6 +139,13 @@ static void test_options(void)
 	       "the command's options are left alone");
 	tap_ok(gives(&parser, "g a -c exit", 0, "") && !strcmp(request.argv[1], "-c") &&
 	       !strcmp(request.program, "/bin/sh") && !request.argv[3], "-c runs a shell");
+	tap_ok(gives(&parser, "g a --stop-timeout 120 -- sh", 0, "") && request.movable &&
+	       request.stop_timeout_ms == 120000 && request.lease_ms == 5000,
+	       "the time for a planned stop is not part of the lease");
+	tap_ok(gives(&parser, "g a -- ./systemctl start nginx", 127, "hands the work to a daemon"),
+	       "systemctl start gets a warning");
+	tap_ok(gives(&parser, "g a -- ./systemd-run --scope sh", 127, "cannot run") &&
+	       !strstr(printed, "hands the work"), "a scope gets none");
 	request.lease_ms = 0;
 	tap_ok(!lock_choose_lease(&request, 9000) && request.lease_ms == 9000,
 	       "the default lease grows with the election timeout");
@@ -251,6 +258,7 @@ static void test_listing(void)
 	kernel.health = PAXOS_LOCK_STALE;
 	tap_ok(gives(&locks_command, "g", 0, "may be stale") &&
 	       gives(&locks_command, "g -j", 0, "\"stale\":true"), "a stale list says so");
+	tap_ok(gives(&locks_command, "g -b", 4, "holders are unknown"), "-b fails if it is stale");
 	kernel.health = PAXOS_LOCK_FOREIGN;
 	tap_ok(gives(&locks_command, "g", 4, "has halted"), "a halted table is an error");
 }

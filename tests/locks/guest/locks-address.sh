@@ -105,6 +105,24 @@ moves_after() { # reason command...
 		served_by 2 && has_no_address 1 && grep -F "$1" a.log
 }
 
+arp_is_ignored() {
+	local status=0
+	floats && at 1 sysctl -qw net.ipv4.conf.eth1.arp_ignore=1 && follows b a && forget &&
+		served_by 2 && grep -F arp_ignore a.log || status=1
+	at 1 sysctl -qw net.ipv4.conf.eth1.arp_ignore=0 && return $status
+}
+
+own_address_returns() {
+	floats && at 1 ip address del 10.2.0.1/24 dev eth1 && usleep 300000 &&
+		at 1 ip address add 10.2.0.1/24 dev eth1 && stays_held 3 && forget && served_by 1
+}
+
+# The link keeps its carrier.  Host 4 stands for the clients' router.
+port_is_dead() {
+	echo 'ping -c 1 -W 1 10.2.0.4' >ping && chmod +x ping && floats "$both --check ./ping" &&
+		ip link set w1 nomaster && follows b a && served_by 2
+}
+
 waits_for_its_link() {
 	lock_options="--address fd02::100/64"
 	at 1 ip link set eth1 down && launch 1 a &&
@@ -143,6 +161,9 @@ address_scenario "they leave a host that has lost its own address" \
 	moves_after 'subnet of 10.2.0.100' at 1 ip -4 address flush dev eth1
 address_scenario "they leave a host where their device was deleted" \
 	moves_after 'cannot restore' at 1 ip link del paxoslock0
+address_scenario "they leave a host that begins to ignore ARP requests" arp_is_ignored
+address_scenario "with a check, they leave a host whose switch port is dead" port_is_dead
+address_scenario "they stay if the host's own address returns at once" own_address_returns
 address_scenario "a host queues only once its link works" waits_for_its_link
 address_scenario "unusable addresses are refused" refusals
 ok "the second network is removed" remove_service_network

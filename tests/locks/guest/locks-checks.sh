@@ -38,13 +38,6 @@ shows() { px 3 locks kv | grep -E "$1"; } # regex
 
 logged() { eventually grep -- "$2" "$1.log"; } # job text
 
-pid_of() { # job, name of a process
-	local pid
-	for pid in $(pidof "$2"); do
-		! grep -q "^0::/jobs/$1\(/\|$\)" "/proc/$pid/cgroup" || echo "$pid"
-	done
-}
-
 # moves_within MS JOB PREVIOUS COMMAND...
 moves_within() {
 	local began
@@ -74,9 +67,16 @@ stuck_check() {
 		moves_within 6000 b a script a.check "dd if=/dev/zero of=$(disk_of 5) count=1 conv=fsync"
 }
 
+check_restarts_a_server() {
+	script a.check 'witness alive server || { witness run server & sleep 0.1; }' &&
+		serve 1 a --check "$check" -- sleep 1000 && eventually runs server && sleep 2 &&
+		kill -9 "$(recorded server pid)" && sleep 8 && runs server &&
+		holds "$(now_ms) - $(recorded server first) > 5000"
+}
+
 children_are_killed() {
 	script a.check 'setsid sleep 1000 &' && services 1 --check "$check" --check-interval 0.2 &&
-		sleep 3 && runs a && holds "$(pid_of a sleep | wc -l) <= 1"
+		sleep 3 && runs a && holds "$(pid_of a sleep | wc -l) <= 2" && signal TERM a && is_tidy a
 }
 
 one_failure_is_tolerated() {
@@ -172,13 +172,13 @@ pipe_is_not_kept_open() {
 	lock 1 --movable kv x -c 'witness run a >/dev/null 2>&1 &' 2>&1 | timeout 5 cat && signal TERM a
 }
 
-# Each failure of a waiter's check begins a new attempt, with a new logger.
-full_pipe_collects_no_loggers() {
+# Each failure of a waiter's check begins a new attempt, with a new guard.
+full_pipe_collects_no_guards() {
 	local pipe status=0
 	mkfifo b.log && exec {pipe}<>b.log && head -c 65536 /dev/zero >&$pipe || return
 	services 2 --check "$check" && script b.check false && eventually has_requests 1 1 &&
 		rm b.check && eventually has_requests 1 2 &&
-		holds "$(pid_of b paxos-logger | wc -l) <= 1" || status=1
+		holds "$(pid_of b paxos-guard | wc -l) <= 1" || status=1
 	rm b.log && exec {pipe}<&- && return $status
 }
 
@@ -232,7 +232,7 @@ slow_stop() { # function that sends SIGTERM, options...
 stop_leaves_an_escaped_process() {
 	mkdir -p "$cgroups/session" && services 2 -F --check "$check" -- \
 		sh -c "(echo 0 >$cgroups/session/cgroup.procs; exec witness run \$JOB) & wait" &&
-		terminate_unit a && moves_within 3000 b a script a.check false
+		moves_within 3000 b a terminate_unit a
 }
 
 # As su does under systemd.
@@ -244,7 +244,8 @@ escaped_process_is_stopped() {
 leftovers() {
 	refuses 7 'use --kill-rest' lock 1 kv y -c 'sleep 2 >/dev/null 2>&1 & exit 7' &&
 		serve 1 a --kill-rest --grace 1 -- sh -c '(trap "" TERM; sleep 1000) & sleep 1; exit 7' &&
-		exits a 7 && is '' cat a.log && lock 2 -n kv x -- true
+		exits a 7 && is 1 grep -c '' a.log && logged a 'left behind' &&
+		is '' lock 2 -n --kill-rest kv x -- true
 }
 
 # As systemd does when the main process of a unit has exited.
@@ -257,6 +258,66 @@ minimum_survives_sigterm() {
 minimum_does_not_block_a_stop() {
 	serve 1 a --min-hold 1000 -- true && exits a 0 && kill "$(pid_of a paxos-keeper)" && sleep 1 &&
 		has_requests 2 1 && restart_node 1 && has_requests 2 0
+}
+
+minimum_survives_the_fence() {
+	serve 1 a --min-hold 20 --kill-rest --grace 1 -- \
+		sh -c '(trap "" TERM; sleep 1000) & witness once a' && exits a 0 && launch 2 b && follows b a &&
+		holds "$(recorded b first) - $(recorded a first) >= 19500"
+}
+
+# The fence
+
+# counts NAME STEP COMMAND...: the command raises that counter of node 1.
+counts() {
+	local before
+	before=$(table_field 1 "$1") && "${@:3}" && eventually is $((before + $2)) table_field 1 "$1"
+}
+
+stopped_keeper() {
+	services 2 --movable && moves_within 5500 b a kill -STOP "$(pid_of a paxos-keeper)" &&
+		exits a 137 && logged a 'its keeper process was stopped or blocked'
+}
+
+keeper_stopped_before_the_grant() {
+	services 3 --movable && kill -STOP "$(pid_of b paxos-keeper)" &&
+		moves_within 5500 c a signal TERM a && waits b
+}
+
+# As when systemd gives up on a unit whose worker is in a login session.
+only_a_worker_survives() {
+	mkdir -p "$cgroups/session" && services 2 -F --movable -- \
+		sh -c "(echo 0 >$cgroups/session/cgroup.procs; exec witness run \$JOB) & wait" &&
+		moves_within 5500 b a kill_job a
+}
+
+hung_data_disk() {
+	local write
+	write="dd if=/dev/zero of=$(disk_of 5) bs=4k count=1 conv=fsync"
+	services 2 --check-holder "$write" --address 10.9.0.100 -- \
+		sh -c "witness once \$JOB; while $write; do sleep 0.2; done" && sleep 2 &&
+		counts overdue 1 dmsetup suspend disk5 && lacks '10\.9\.0\.100' at 1 ip address &&
+		waits b && dmsetup resume disk5 && follows b a
+}
+
+keeper_in_state_d() {
+	local keeper
+	services 2 --movable --address 10.9.0.100 && keeper=$(pid_of a paxos-keeper) &&
+		block_process "$keeper" && cut_off 1 && follows b a && grep '^State:.D' "/proc/$keeper/status" &&
+		lacks '10\.9\.0\.100' at 1 ip address
+}
+
+# Needs 12 s to save its data, which is more than twice the lease.
+database=(sh -c 'trap "sleep 12; touch $JOB.saved; exit" TERM; witness once $JOB; sleep 1000 & wait')
+
+planned_stop() { # command...
+	services 2 --stop-timeout 120 -- "${database[@]}" && counts fenced 0 "$@" && follows b a &&
+		test -e a.saved && exits a 75
+}
+
+failure_does_not_wait() { # command...
+	services 2 --stop-timeout 120 --check "$check" -- "${database[@]}" &&
+		moves_within $((takeover * 1000)) b a "$@" && test ! -e a.saved
 }
 
 # Moves and standby
@@ -307,7 +368,40 @@ standby_and_back() {
 		standby 1 on && is_gone a && follows c a && exits a 75 &&
 		restart_node 1 && serve 1 a --movable && eventually shows '^x +1 +- +on standby' &&
 		is on standby 1 -b && standby 1 off && eventually has_requests 1 2 && sleep 2 && runs c &&
-		refuses 0 'no other host has taken lock x' eval 'standby 1 on && standby 3 on'
+		refuses 0 'no other host has taken lock x' eval 'standby 1 on && standby 3 on --force'
+}
+
+last_server_stays() {
+	services 2 --movable && standby 2 on && refuses 2 'no other host waits for lock x' standby 1 on &&
+		is off standby 1 -b && stays_held 2
+}
+
+moves_after_standby() {
+	services 2 --movable && standby 2 on && eventually shows '^x +2 +- +on standby' &&
+		standby 2 off && px 3 move kv x 2 && follows b a
+}
+
+standby_without_a_tie_breaker() {
+	lead 2 && services 2 --movable && cut_off 3 && sleep 3 &&
+		refuses 0 'do not stop this host' standby 1 on
+}
+
+standby_ignores_the_umask() {
+	mkdir -m 750 state1 && (umask 027 && standby 1 on) && delegate a "$users" || return
+	(enter a && PAXOS_STATE_DIR=$records/state1 member paxosctl lock --movable kv x -- \
+		witness run a) >a.log 2>&1 &
+	eventually shows '^x +1 +- +on standby' && waits a
+}
+
+stale_probe() {
+	launch 1 a && starts a && cut_off 1 && eventually is_gone a &&
+		refuses 4 'the holders are unknown' px 1 -b locks kv x
+}
+
+cron_job() { px "$1" lock -n -E 0 --min-hold 30 --kill-rest kv x -c "echo $1 >>$records/ran"; }
+
+cron_job_runs_once() {
+	lead 2 && in_cgroup a cron_job 1 && cut_off 1 && sleep 25 && in_cgroup b cron_job 2 && is 1 cat ran
 }
 
 lists_details() {
@@ -329,7 +423,8 @@ quick_scenario "a holder whose check fails gives the lock up" failing_holder 75
 scenario "the same with -F" failing_holder 0 -F
 scenario "a check that hangs fails, and is killed with its children" hanging_check
 scenario "a check in state D does not delay the release" stuck_check
-scenario "the children of a check that passes are killed" children_are_killed
+scenario "a server that a check restarts keeps running" check_restarts_a_server
+scenario "the children of later runs are killed" children_are_killed
 scenario "one failure is tolerated" one_failure_is_tolerated
 scenario "a waiter whose check fails leaves the queue, and returns" failing_waiter
 scenario "the same with -F" failing_waiter -F
@@ -348,20 +443,31 @@ quick_scenario "a blocked log does not delay a hand-over" \
 scenario "the same if the keeper is killed" with_frozen_log 'was killed' moves_within 500 b a kill_keeper a
 scenario "a blocked log does not keep the address in a partition" \
 	with_frozen_log 'about to expire' eval 'cut_off 1 && follows b a'
-scenario "the logger closes a pipe when the command exits" pipe_is_not_kept_open
-scenario "loggers do not accumulate on a full pipe" full_pipe_collects_no_loggers
+scenario "the guard closes a pipe when the command exits" pipe_is_not_kept_open
+scenario "guards do not accumulate on a full pipe" full_pipe_collects_no_guards
 scenario "the guard works if standard error is closed" stderr_is_closed
 scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline
 scenario "the kernel still kills a command that ignores it" grace_keeps_the_kill
 scenario "an election causes no SIGTERM" grace_survives_an_election
-scenario "a command that ignores SIGTERM is killed after the grace period" stubborn_command_is_killed
+scenario "a command that ignores SIGTERM is killed after the grace period" \
+	counts fenced 1 stubborn_command_is_killed
 quick_scenario "failed checks do not cut short a unit's stop" slow_stop terminate_unit -F
 scenario "the same after a SIGTERM to the wrapper" slow_stop terminate_wrapper --kill-rest
-scenario "they still stop a process that has left the unit" stop_leaves_an_escaped_process
+scenario "a unit's stop also ends a process that has left the unit" stop_leaves_an_escaped_process
 scenario "a process that has left the cgroup is stopped too" escaped_process_is_stopped
 scenario "leftover processes are reported, or ended by --kill-rest" leftovers
 scenario "--min-hold outlasts a SIGTERM to the keeper" minimum_survives_sigterm
 scenario "but does not keep the node from stopping" minimum_does_not_block_a_stop
+scenario "it also outlasts the kill of a leftover process" minimum_survives_the_fence
+quick_scenario "the fence kills the command of a stopped keeper" counts fenced 1 stopped_keeper
+scenario "a waiter with a stopped keeper does not keep the lock" keeper_stopped_before_the_grant
+scenario "a worker that outlives the keeper and the guard is killed" only_a_worker_survives
+scenario "a holder on a hung disk loses its address, and is overdue" hung_data_disk
+scenario "a keeper in state D does not keep the address" keeper_in_state_d
+scenario "--stop-timeout applies to a move" planned_stop px 3 -t 60 move kv x 2
+scenario "and to standby" planned_stop standby 1 on
+scenario "but not to a partition" failure_does_not_wait cut_off 1
+scenario "nor to a failed check" failure_does_not_wait script a.check false
 quick_scenario "a lock moves to the chosen host, and does not fail back" moves_past_a_waiter
 scenario "a move to a host that is not queueing is refused" refused_moves
 scenario "a move to a host that has just failed leaves the holder alone" move_to_a_dead_host
@@ -369,6 +475,12 @@ scenario "a move that fails after the holder began to stop says so" target_leave
 quick_scenario "an unprivileged move leaves the holder alone" move_needs_privilege
 scenario "a holder that is not movable ignores moves and standby" plain_holder_stays
 scenario "a host on standby hands over, and stays out until it is taken back" standby_and_back
+scenario "standby on the last server is refused" last_server_stays
+scenario "a move works as soon as the standby is over" moves_after_standby
+scenario "standby warns if the group needs the host" standby_without_a_tie_breaker
+scenario "standby applies to other users, whatever the umask" standby_ignores_the_umask
+scenario "a brief list fails without a quorum" stale_probe
+scenario "--min-hold outlasts the failure of the host" cron_job_runs_once
 scenario "the list has ages and local pids" lists_details
 scenario "a host that was away across a trim can move a lock" notes_survive_a_trim
 end_locks

@@ -109,6 +109,24 @@ exits() { # job status: of its wrapper
 	holds "$status == $2"
 }
 
+pid_of() { # job, name of a process
+	local pid
+	for pid in $(pidof "$2"); do
+		! grep -q "^0::/jobs/$1\(/\|$\)" "/proc/$pid/cgroup" || echo "$pid"
+	done
+}
+
+# The freezer of cgroup v1 holds a process in state D, as a hung disk would.  SIGKILL has to wait.
+freezer=/tmp/freezer
+
+block_process() { # pid
+	mkdir -p "$freezer" && { [ -e "$freezer/tasks" ] || mount -t cgroup -o freezer none "$freezer"; } &&
+		mkdir -p "$freezer/blocked" && echo "$1" >"$freezer/blocked/cgroup.procs" &&
+		echo FROZEN >"$freezer/blocked/freezer.state"
+}
+
+unblock_processes() { [ ! -e "$freezer/blocked" ] || echo THAWED >"$freezer/blocked/freezer.state"; }
+
 cgroup_of() { echo "$cgroups/$1"/paxos-lock.*; } # job
 
 follows() { # job, previous job: it starts alone, and has a higher token
@@ -197,7 +215,7 @@ remove_cgroups() { find "$cgroups" -depth -type d -exec rmdir {} +; }
 # Kill all jobs, repair all faults, and wait until the nodes have no requests.
 clean_up() {
 	local i
-	mkdir -p "$cgroups" && echo 1 >"$cgroups"/cgroup.kill || return
+	mkdir -p "$cgroups" && echo 1 >"$cgroups"/cgroup.kill && unblock_processes || return
 	for i in 1 2 3 4 5; do
 		[ ! -e "/sys/class/net/v$i" ] || plug_in $i
 		[ "$(<"/sys/block/dm-$((i - 1))/dm/suspended")" = 0 ] || dmsetup resume "disk$i"

@@ -32,11 +32,20 @@ freeze() { echo "$1" >"$cgroups/b/cgroup.freeze"; } # 1|0
 
 frozen_waiter() { three_jobs && freeze 1 && is_overtaken && freeze 0 && queues_again; }
 
-takes_over_quickly() { # leader; the holder is on node 1
+takes_over_quickly() { # milliseconds, leader; the holder is on node 1
 	local cut took
-	lead "$1" && lock_options="--lease 2.5 --margin 0.25" pair 1 && usleep $((RANDOM * 15)) &&
+	lead "$2" && pair 1 && usleep $((RANDOM * 15)) &&
 		cut_off 1 && cut=$(now_ms) && follows b a && took=$(($(recorded b first) - cut)) &&
-		note "the take-over took $took ms" && holds "$took < 4300"
+		note "the take-over took $took ms" && holds "$took < $1"
+}
+
+survives_elections() {
+	local leader
+	pair 1 || return
+	for leader in 3 2 3 2; do
+		lead $leader && cut_off $leader && sleep 2 && plug_in $leader && is_current $leader &&
+			runs a || return
+	done
 }
 
 begin_locks "waiters that cannot start"
@@ -45,6 +54,14 @@ scenario "so is a stopped waiter" stopped_waiter
 scenario "so is a frozen waiter" frozen_waiter
 
 timing="--heartbeat 50 --election 300" begin_locks "a fast profile"
-scenario "a lost holder is replaced within 4.3 s" takes_over_quickly 3
-scenario "also if it was the leader" takes_over_quickly 1
+lock_options="--lease 2.5 --margin 0.25"
+scenario "a lost holder is replaced within 4.3 s" takes_over_quickly 4300 3
+scenario "also if it was the leader" takes_over_quickly 4300 1
+
+timing="--heartbeat 20 --election 100" begin_locks "the fastest profile"
+lock_options="--lease 0.5 --margin 0.1"
+scenario "a lost holder is replaced within 1 s" takes_over_quickly 1000 3
+scenario "also if it was the leader" takes_over_quickly 1000 1
+scenario "a holder survives failures of the leader" survives_elections
+lock_options=
 end_locks

@@ -103,6 +103,24 @@ int marker_set(const struct marker *marker)
 	return create(marker->path, 0);
 }
 
+int marker_publish(const struct marker *marker)
+{
+	const mode_t search = S_IXUSR | S_IXGRP | S_IXOTH;
+	mode_t mask = umask(022);
+	int error = marker_set(marker);
+	struct stat status;
+
+	umask(mask);
+	if (error)
+		return error;
+	/* Another command may have created the directory. */
+	if (stat(marker_directory(), &status) ||
+	    ((status.st_mode & search) != search &&
+	     chmod(marker_directory(), (status.st_mode & 07777) | search)))
+		return -errno;
+	return open_and_sync(marker_directory(), O_RDONLY);
+}
+
 int marker_link(const struct marker *marker, const char *target)
 {
 	marker_clear(marker);

@@ -25,6 +25,8 @@ void marker_standby(struct marker *marker, const char *group);
 bool marker_exists(const struct marker *marker);
 /* Creates the file durably.  Returns 0 or a negative errno. */
 int marker_set(const struct marker *marker);
+/* The same, and lets every user test for it, whatever the umask was. */
+int marker_publish(const struct marker *marker);
 /* Makes it a link to @target, which need not survive a reboot.  Returns 0 or a negative errno. */
 int marker_link(const struct marker *marker, const char *target);
 /* Removes the file durably.  Returns 0 or a negative errno. */

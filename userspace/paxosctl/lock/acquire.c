@@ -2,11 +2,9 @@
 /* Requests a lock, and decides when to stop waiting for it. */
 #include <errno.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -14,22 +12,11 @@
 #include "../cli/systemd.h"
 #include "acquire.h"
 #include "keeper.h"
+#include "process.h"
 #include "table.h"
 
 #define HOLD_FD_MIN 10		/* shell scripts use the lower numbers */
-#define RELEASE_WAIT_MS 100
-
-static int64_t now_ms(void)
-{
-	return now_us() / 1000;
-}
-
-static void await(int device, short events, int64_t timeout_ms)
-{
-	struct pollfd pollfd = { .fd = device, .events = events };
-
-	poll(&pollfd, 1, timeout_ms > INT_MAX ? INT_MAX : timeout_ms);
-}
+#define RELEASE_WAIT_US 100000
 
 static int table_full(const struct lock_request *request)
 {
@@ -77,14 +64,6 @@ static int no_quorum(const struct lock_request *request)
 		    request->name, request->group, request->group);
 }
 
-static struct paxos_lock_status read_status(int device)
-{
-	struct paxos_lock_status status = { .state = PAXOS_LOCK_FAILED };
-
-	ioctl(device, PAXOS_LOCK_STATUS, &status);
-	return status;
-}
-
 static bool is_waiting(const struct paxos_lock_status *status)
 {
 	return status->state == PAXOS_LOCK_PENDING || status->state == PAXOS_LOCK_QUEUED;
@@ -113,14 +92,14 @@ static int conclude(const struct lock_request *request, int device,
  */
 static int await_answer(const struct lock_request *request, int device, uint64_t *token)
 {
-	int64_t began_ms = now_ms();
+	uint64_t began_us = now_us();
 	struct lock_table table;
 
 	for (;;) {
 		int code = lock_table_refresh(request->group, device, &table);
-		struct paxos_lock_status status = read_status(device);
-		int64_t left_ms = began_ms + (settings.timeout_ms ?: (int)table.head.lease_min_ms) -
-				  now_ms();
+		struct paxos_lock_status status = lock_read_status(device);
+		uint64_t limit_ms = settings.timeout_ms ?: (int)table.head.lease_min_ms;
+		uint64_t end_us = began_us + limit_ms * 1000;
 
 		if (code)
 			return code;
@@ -130,9 +109,9 @@ static int await_answer(const struct lock_request *request, int device, uint64_t
 			return no_quorum(request);
 		if (status.state == PAXOS_LOCK_QUEUED)
 			return conflict(request);
-		if (left_ms <= 0)
+		if (now_us() >= end_us)
 			return no_quorum(request);
-		await(device, POLLIN | POLLPRI, left_ms);
+		process_poll(&(struct pollfd) { device, POLLIN | POLLPRI, 0 }, 1, end_us);
 	}
 }
 
@@ -141,7 +120,7 @@ static int64_t patience_ms(const struct lock_request *request)
 {
 	if (request->wait_ms == LOCK_WAIT_FOREVER)
 		return INT64_MAX;
-	return (int64_t)(request->began_us / 1000) + request->wait_ms - now_ms();
+	return request->wait_ms - (int64_t)(now_us() - request->began_us) / 1000;
 }
 
 /* Returns true if the keeper has sent something or has ended.  A waiter is not a hung service. */
@@ -180,7 +159,7 @@ static int await_grant(const struct lock_attempt *attempt, uint64_t *token)
 	const struct lock_request *request = attempt->request;
 
 	for (;;) {
-		struct paxos_lock_status status = read_status(attempt->device);
+		struct paxos_lock_status status = lock_read_status(attempt->device);
 		int64_t left_ms = patience_ms(request);
 
 		if (!is_waiting(&status))
@@ -213,6 +192,9 @@ int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 	fd = ioctl(device, PAXOS_LOCK_ACQUIRE, &acquire);
 	if (fd < 0)
 		return refused(request, device, errno);
+	/* The keeper may be stopped already, so the grant itself must start the deadline. */
+	if (lock_is_supervised(request))
+		stop_feed(device, lock_feed_ms(request));
 	hold = fcntl(fd, F_DUPFD, HOLD_FD_MIN);
 	code = hold < 0 ? refused(request, device, errno) : EXIT_DONE;
 	close(fd);
@@ -236,10 +218,10 @@ static bool lists(const struct lock_table *table, uint64_t token)
 
 void lock_await_release(int device, uint64_t token)
 {
-	int64_t left_ms, end_ms = now_ms() + RELEASE_WAIT_MS;
+	uint64_t end_us = now_us() + RELEASE_WAIT_US;
 	struct lock_table table;
 
 	while (!lock_table_read(device, &table) && table.head.health == PAXOS_LOCK_CURRENT &&
-	       lists(&table, token) && (left_ms = end_ms - now_ms()) > 0)
-		await(device, POLLIN, left_ms);
+	       lists(&table, token) && now_us() < end_us)
+		process_poll(&(struct pollfd) { device, POLLIN, 0 }, 1, end_us);
 }

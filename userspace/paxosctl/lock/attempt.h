@@ -10,6 +10,7 @@
 /* Memory that the wrapper, the waiter, the keeper and the guard share. */
 struct lock_report {
 	bool started;			/* the keeper has let the command start */
+	bool stopping;			/* the command was told to stop, and has a deadline */
 	bool stopped;			/* the keeper or the guard has given up the lock */
 	bool terminated;		/* the wrapper has received SIGTERM */
 	bool requeue;			/* the waiter must withdraw, and make another attempt */
@@ -28,9 +29,8 @@ struct lock_attempt {
 
 	/* Set in the waiter, which is the process that becomes the command.  -1: none. */
 	int keeper;			/* socket to the keeper */
-	int logger;			/* socket to the logger */
 	int hold;			/* keeps the lock once it is granted */
-	int lifeline;			/* the guard acts when its last copy is closed */
+	int guard;			/* socket; the guard acts when its last copy is closed */
 	pid_t waiter;
 	struct stop stop;
 	int check_cgroup[CHECK_ROLES];

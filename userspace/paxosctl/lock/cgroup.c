@@ -132,9 +132,9 @@ bool cgroup_await_empty(int fd, int timeout_ms)
 		text[length > 0 ? length : 0] = '\0';
 		/* ENODEV: the cgroup has been removed. */
 		empty = length < 0 ? errno == ENODEV : !!strstr(text, "populated 0");
-		if (empty || length < 0 || (timeout_ms >= 0 && left_ms <= 0))
+		if (empty || length < 0 || left_ms <= 0)
 			break;
-		poll(&events, 1, timeout_ms < 0 ? -1 : left_ms);
+		poll(&events, 1, left_ms);
 	}
 	close(events.fd);
 	return empty;
@@ -198,7 +198,9 @@ static int cgroup_fail(const struct lock_cgroup *cgroup, const char *verb, int e
 {
 	const char *hint = "";
 
-	if (error == EACCES || error == EPERM || error == EROFS)
+	if (error == EROFS)
+		hint = "; mount it writable, which in a unit needs ProtectControlGroups=no";
+	if (error == EACCES || error == EPERM)
 		hint = "; run as root or in a delegated cgroup (systemd-run --user --scope)";
 	return fail(EXIT_REFUSED, "cannot %s cgroup %s/%s: %s%s", verb, cgroup->parent_path,
 		    cgroup->name, strerror(error), hint);
@@ -261,11 +263,6 @@ int lock_cgroup_enter(const struct lock_cgroup *cgroup, int fd)
 	int error = cgroup_move_to(fd);
 
 	return error ? cgroup_fail(cgroup, "enter", error) : EXIT_DONE;
-}
-
-void lock_cgroup_leave(const struct lock_cgroup *cgroup)
-{
-	cgroup_move_to(cgroup->parent);
 }
 
 void lock_cgroup_remove(struct lock_cgroup *cgroup)

@@ -21,8 +21,6 @@ int lock_cgroup_create(struct lock_cgroup *cgroup, bool nested);
 /* Moves this process to @fd, which is @cgroup->fd or @cgroup->command. */
 int lock_cgroup_enter(const struct lock_cgroup *cgroup, int fd);
 
-/* Moves this process back to the parent. */
-void lock_cgroup_leave(const struct lock_cgroup *cgroup);
 /* Removes the cgroup if it is empty, and closes the descriptors. */
 void lock_cgroup_remove(struct lock_cgroup *cgroup);
 
@@ -31,7 +29,7 @@ int cgroup_move_to(int fd);
 void cgroup_kill(int fd);
 /* Does the cgroup itself contain a process that has not exited? */
 bool cgroup_has_processes(int fd);
-/* Waits until the cgroup and its descendants are empty.  A negative @timeout_ms means no limit. */
+/* Waits until the cgroup and its descendants are empty. */
 bool cgroup_await_empty(int fd, int timeout_ms);
 /* Finds cgroup @own in the mount that a @line of mountinfo describes.  Modifies @line. */
 bool cgroup_locate(char *line, const char *own, char path[PATH_MAX]);

@@ -2,14 +2,16 @@
 /*
  * Runs a health check periodically, and derives a verdict from its results.
  *
- * A check has a cgroup of its own, which is killed after each run.  That cgroup is outside the
- * lock's, so that a check that is stuck on a dead disk cannot delay the release.  A run waits for
- * the cgroup to be empty, so stuck processes do not pile up.
+ * A check has a cgroup of its own.  That cgroup is outside the lock's, so that a check that is
+ * stuck on a dead disk cannot delay the release.  A run that passes may leave processes there, such
+ * as a server that it has restarted.  While they live, runs use a child cgroup.  All other
+ * processes are killed after their run, and the next run waits for them, so that none pile up.
  */
 #include <fcntl.h>
 #include <paths.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -28,9 +30,12 @@ void check_begin(struct check *check, const struct check_options *options, enum 
 
 	if (!options->command[role])
 		return;
+	mkdirat(cgroup, "run", 0755);
 	*check = (struct check) {
 		.options = options,
 		.command = options->command[role],
+		.outer = cgroup,
+		.inner = openat(cgroup, "run", O_RDONLY | O_DIRECTORY | O_CLOEXEC),
 		.cgroup = cgroup,
 		.verdict = verdict,
 		.starting_until_us = role == CHECK_HOLDER ? now + options->start_ms * 1000 : 0,
@@ -47,10 +52,10 @@ static void execute(const struct check *check)
 	/* Fencing does not reach the check's cgroup, so the tun device must not get there. */
 	process_close_others(&check->cgroup, 1);
 	null = open(_PATH_DEVNULL, O_RDWR | O_CLOEXEC);
-	if (null < 0 || cgroup_move_to(check->cgroup))
-		return;
 	for (int fd = 0; fd <= STDERR_FILENO; fd++)
 		dup2(null, fd);
+	if (null < 0 || cgroup_move_to(check->cgroup))
+		return;
 	/* The check may signal its own process group. */
 	setpgid(0, 0);
 	sigemptyset(&none);
@@ -86,7 +91,10 @@ static void end_run(struct check *check, bool passed, uint64_t now)
 	enum check_verdict result = passed ? CHECK_PASSING : CHECK_FAILING;
 	const struct check_options *options = check->options;
 
-	kill_run(check);
+	if (passed && check->cgroup == check->outer)
+		check->cgroup = check->inner;
+	else
+		kill_run(check);
 	check->run = RUN_NONE;
 	check->run_us += options->interval_ms * 1000;
 	if (passed)
@@ -148,17 +156,16 @@ void check_serve(struct check *check)
 		check->run = RUN_DUE;
 		check->run_us = now;
 	}
-	if (check->run == RUN_DUE && !check->pid && cgroup_await_empty(check->cgroup, 0))
-		start_run(check);
+	if (check->run != RUN_DUE || check->pid || !cgroup_await_empty(check->cgroup, 0))
+		return;
+	if (!cgroup_has_processes(check->outer))
+		check->cgroup = check->outer;
+	start_run(check);
 }
 
-int check_fd(const struct check *check)
+uint64_t check_source(const struct check *check, struct pollfd *fd)
 {
-	return check->command && check->pid ? check->pidfd : -1;
-}
-
-uint64_t check_due_us(const struct check *check)
-{
+	*fd = (struct pollfd) { check->command && check->pid ? check->pidfd : -1, POLLIN, 0 };
 	if (!check->command)
 		return UINT64_MAX;
 	if (!check->run)

@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_LOCK_CHECK_H
 #define PAXOSCTL_LOCK_CHECK_H
 
-#include <stdbool.h>
+#include <poll.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -29,7 +29,8 @@ enum check_verdict {
 struct check {
 	const struct check_options *options;
 	const char *command;
-	int cgroup;
+	int outer, inner;		/* the check's cgroup, and its child */
+	int cgroup;			/* the one of them that the run uses */
 	enum check_verdict verdict;
 	unsigned int streak;		/* results in a row that contradict the verdict */
 	uint64_t starting_until_us;	/* failures do not count yet; 0 after a pass */
@@ -44,10 +45,9 @@ struct check {
 /* The caller must not ignore SIGCHLD.  @cgroup is used by this check alone. */
 void check_begin(struct check *check, const struct check_options *options, enum check_role role,
 		 int cgroup, enum check_verdict verdict);
-/* Call when check_fd() is readable or check_due_us() has come.  It never blocks. */
+/* Call when the descriptor or the time of check_source() is due.  It never blocks. */
 void check_serve(struct check *check);
-int check_fd(const struct check *check);
-uint64_t check_due_us(const struct check *check);
+uint64_t check_source(const struct check *check, struct pollfd *fd);
 /* Kills a run that is in progress, and starts no more.  The verdict stays. */
 void check_end(struct check *check);
 

@@ -27,12 +27,12 @@ static enum note_kind explain(struct fitness *fitness, enum note_kind obstacle,
 static enum note_kind judge(struct fitness *fitness)
 {
 	static const char *const subjects[CHECK_ROLES] = { "the check ", "the holder's check " };
-	const char *fault = floating_fault(&fitness->floating);
+	const struct floating *floating = &fitness->floating;
 
 	if (fitness->request->movable && marker_exists(&fitness->standby))
 		return explain(fitness, NOTE_STANDBY, "this host is on standby", "");
-	if (fault)
-		return explain(fitness, NOTE_ADDRESS, fault, "");
+	if (*floating->fault && now_us() >= floating->fault_us)
+		return explain(fitness, NOTE_ADDRESS, floating->fault, "");
 	for (int i = 0; i < CHECK_ROLES; i++)
 		if (fitness->check[i].verdict == CHECK_FAILING)
 			return explain(fitness, NOTE_CHECK, subjects[i], fitness->check[i].failure);
@@ -51,22 +51,13 @@ void fitness_serve(struct fitness *fitness)
 	fitness->obstacle = judge(fitness);
 }
 
-bool fitness_is_known(const struct fitness *fitness)
-{
-	const struct check *check = &fitness->check[CHECK_HOST];
-
-	return fitness->obstacle || !check->command || check->verdict != CHECK_UNKNOWN;
-}
-
 uint64_t fitness_sources(const struct fitness *fitness, struct pollfd fds[FITNESS_FDS])
 {
 	uint64_t due_us = earlier(floating_due_us(&fitness->floating),
 				  fitness->backoff_us ?: UINT64_MAX);
 
 	fds[CHECK_ROLES] = (struct pollfd) { fitness->floating.fd[FLOATING_POLL], POLLIN, 0 };
-	for (int i = 0; i < CHECK_ROLES; i++) {
-		fds[i] = (struct pollfd) { check_fd(&fitness->check[i]), POLLIN, 0 };
-		due_us = earlier(due_us, check_due_us(&fitness->check[i]));
-	}
+	for (int i = 0; i < CHECK_ROLES; i++)
+		due_us = earlier(due_us, check_source(&fitness->check[i], &fds[i]));
 	return fitness->request->movable ? earlier(due_us, now_us() + STANDBY_EVERY_US) : due_us;
 }

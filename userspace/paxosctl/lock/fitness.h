@@ -2,8 +2,6 @@
 #ifndef PAXOSCTL_LOCK_FITNESS_H
 #define PAXOSCTL_LOCK_FITNESS_H
 
-#include <poll.h>
-
 #include "../group/marker.h"
 #include "floating.h"
 #include "note.h"
@@ -28,8 +26,6 @@ struct fitness {
 void fitness_begin(struct fitness *fitness, const struct lock_request *request);
 /* Handles what is due, and judges the host again.  It may be called at any time. */
 void fitness_serve(struct fitness *fitness);
-/* False while there is no obstacle, but the first check has not finished. */
-bool fitness_is_known(const struct fitness *fitness);
 /* Fills @fds, and returns the now_us() at which fitness_serve() is due without an event. */
 uint64_t fitness_sources(const struct fitness *fitness, struct pollfd fds[FITNESS_FDS]);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The addresses of paxosctl lock --address.  They are assigned to a non-persistent tun device, so
- * the kernel removes them when the owner is killed.  This file keeps them assigned and announced,
- * and watches their links.
+ * The addresses of paxosctl lock --address.  They are assigned to a non-persistent tun device,
+ * which vanishes with its owner or when the fence fires.  This file keeps them assigned and
+ * announced, and watches their links.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -16,8 +16,9 @@
 #include "../cli/modprobe.h"
 #include "../cli/output.h"
 #include "floating.h"
-#include "logger.h"
+#include "guard.h"
 #include "neighbor.h"
+#include "process.h"
 
 #include <linux/if_tun.h>
 
@@ -25,6 +26,8 @@
 #define BURST 5			/* announcements after the assignment or a link event */
 #define BURST_EVERY_US 1000000
 #define REFRESH_EVERY_US 10000000
+#define SURVEY_EVERY_US 5000000	/* a changed sysctl causes no event */
+#define READD_US 1000000	/* a network manager may remove the host's address for so long */
 #define MESSAGES_PER_CALL 64	/* so that a flood does not starve the caller */
 
 static int check_addresses(const struct floating_list *list)
@@ -41,17 +44,6 @@ static int check_addresses(const struct floating_list *list)
 	return code;
 }
 
-static int check_member(const struct floating_list *list, const struct ipc_peer *member)
-{
-	for (unsigned int i = 0; i < list->count; i++)
-		if (ip_equal(&list->entry[i].ip, &member->first) ||
-		    ip_equal(&list->entry[i].ip, &member->second))
-			return fail(EXIT_REFUSED,
-				    "%s is the address of node %u: choose an unused address",
-				    list->entry[i].text, member->node);
-	return EXIT_DONE;
-}
-
 static int check_members(const struct floating_list *list, const char *group)
 {
 	struct ipc_peer *members;
@@ -66,7 +58,12 @@ static int check_members(const struct floating_list *list, const char *group)
 	if (error)
 		return ipc_fail(ipc, error);
 	for (unsigned int i = 0; !code && i < count; i++)
-		code = check_member(list, &members[i]);
+		for (unsigned int k = 0; !code && k < list->count; k++)
+			if (ip_equal(&list->entry[k].ip, &members[i].first) ||
+			    ip_equal(&list->entry[k].ip, &members[i].second))
+				code = fail(EXIT_REFUSED,
+					    "%s is the address of node %u: choose an unused address",
+					    list->entry[k].text, members[i].node);
 	free(members);
 	return code;
 }
@@ -129,6 +126,7 @@ static int open_device(struct floating *floating)
 		return setup_failed("open " TUN_DEVICE);
 	if (ioctl(fd[FLOATING_TUN], TUNSETIFF, &request))
 		return setup_failed("create a tun device");
+	floating->index = if_nametoindex(request.ifr_name);
 	for (unsigned int i = 0; i < floating->list->count; i++)
 		if (floating->list->entry[i].ip.family == AF_INET6)
 			return open_ipv6(floating, request.ifr_name);
@@ -156,7 +154,7 @@ static int send_request(struct nl_msg *message)
 }
 
 /* Without duplicate address detection, the command can bind to an IPv6 address at once. */
-static int add_address(const char *device, const union address *ip)
+static int add_address(uint32_t index, const union address *ip)
 {
 	int error = ENOMEM, flags = NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE;
 	struct nl_msg *message = must(nlmsg_alloc_simple(RTM_NEWADDR, flags));
@@ -164,7 +162,7 @@ static int add_address(const char *device, const union address *ip)
 		.ifa_family = ip->family,
 		.ifa_prefixlen = 8 * ip_size(ip),
 		.ifa_flags = ip->family == AF_INET6 ? IFA_F_NODAD : 0,
-		.ifa_index = if_nametoindex(device),
+		.ifa_index = index,
 	};
 
 	if (!nlmsg_append(message, &header, sizeof(header), NLMSG_ALIGNTO) &&
@@ -191,7 +189,7 @@ static int assign_missing(const struct floating *floating, const struct ifaddrs 
 	}
 	for (unsigned int i = 0; !error && i < floating->list->count; i++)
 		if (!interfaces_serve(all, request.ifr_name, &floating->list->entry[i].ip))
-			error = add_address(request.ifr_name, &floating->list->entry[i].ip);
+			error = add_address(floating->index, &floating->list->entry[i].ip);
 	return error;
 }
 
@@ -202,8 +200,8 @@ static void warn_if_foreign(struct floating *floating, const struct ifaddrs *all
 	const char *name = interfaces_find_foreign(all, &address->ip);
 
 	if (name && !floating->foreign[i])
-		logger_warn("another program has assigned %s to %s, so this host answers for it without the lock: remove it there",
-			    address->text, name);
+		guard_warn("another program has assigned %s to %s, so this host answers for it without the lock: remove it there",
+			   address->text, name);
 	floating->foreign[i] = name;
 }
 
@@ -213,15 +211,19 @@ static void survey(struct floating *floating)
 	struct ifaddrs *all;
 	int error;
 
+	floating->surveyed_us = now_us();
 	if (getifaddrs(&all))
 		return;
+	if (!*floating->fault)
+		floating->fault_us = floating->assigned ? now_us() + READD_US : 0;
 	*floating->fault = 0;
 	for (unsigned int i = 0; i < floating->list->count; i++) {
 		struct floating_links *links = &floating->links[i];
 		unsigned int before = links->count;
 
-		interfaces_find_links(all, &floating->list->entry[i], links, floating->fault,
-				      sizeof(floating->fault));
+		if (interfaces_find_links(all, &floating->list->entry[i], links, floating->fault,
+					  sizeof(floating->fault)))
+			floating->fault_us = 0;
 		if (links->count != before)
 			floating->announced = 0;
 		warn_if_foreign(floating, all, i);
@@ -267,11 +269,15 @@ static void announce(struct floating *floating)
 	floating->announced_us = now_us();
 }
 
-int floating_assign(struct floating *floating)
+int floating_assign(struct floating *floating, int device)
 {
-	int error = floating->list->count ? assign_missing(floating, NULL) : 0;
+	int error;
 
-	if (error || !floating->list->count)
+	if (!floating->list->count)
+		return 0;
+	error = ioctl(device, PAXOS_LOCK_NETDEV, &floating->index) && errno != ENOTTY ? errno :
+		assign_missing(floating, NULL);
+	if (error)
 		return error;
 	floating->assigned = true;
 	floating_serve(floating);
@@ -322,6 +328,14 @@ static void answer(const struct floating *floating, const struct solicitation *s
 	}
 }
 
+static uint64_t announcement_due_us(const struct floating *floating)
+{
+	if (!floating->assigned)
+		return UINT64_MAX;
+	return floating->announced_us + (!floating->announced ? 0 :
+		floating->announced < BURST ? BURST_EVERY_US : REFRESH_EVERY_US);
+}
+
 void floating_serve(struct floating *floating)
 {
 	int ndp = floating->fd[FLOATING_NDP];
@@ -329,9 +343,9 @@ void floating_serve(struct floating *floating)
 
 	if (floating->fd[FLOATING_POLL] < 0)
 		return;
-	if (read_events(floating))
+	if (read_events(floating) || now_us() >= floating->surveyed_us + SURVEY_EVERY_US)
 		survey(floating);
-	if (now_us() >= floating_due_us(floating))
+	if (now_us() >= announcement_due_us(floating))
 		announce(floating);
 	for (int i = 0; ndp >= 0 && i < MESSAGES_PER_CALL && ndp_receive(ndp, &solicitation); i++)
 		if (floating->assigned)
@@ -340,17 +354,8 @@ void floating_serve(struct floating *floating)
 
 uint64_t floating_due_us(const struct floating *floating)
 {
-	if (!floating->assigned)
-		return UINT64_MAX;
-	if (!floating->announced)
-		return floating->announced_us;
-	return floating->announced_us +
-	       (floating->announced < BURST ? BURST_EVERY_US : REFRESH_EVERY_US);
-}
-
-const char *floating_fault(const struct floating *floating)
-{
-	return *floating->fault ? floating->fault : NULL;
+	return floating->fd[FLOATING_POLL] < 0 ? UINT64_MAX :
+	       earlier(announcement_due_us(floating), floating->surveyed_us + SURVEY_EVERY_US);
 }
 
 void floating_close(struct floating *floating)

@@ -26,10 +26,12 @@ struct floating {
 	struct floating_links links[FLOATING_ADDRESSES_MAX];
 	bool foreign[FLOATING_ADDRESSES_MAX];	/* another program has assigned it on this host */
 	int fd[FLOATING_FDS];
+	uint32_t index;			/* of the tun device */
 	bool assigned;
 	unsigned int announced;		/* times since the assignment or the last link event */
-	uint64_t announced_us;
-	char fault[128];
+	uint64_t announced_us, surveyed_us;
+	char fault[160];		/* such as "eth0 has no carrier"; empty: none */
+	uint64_t fault_us;		/* the fault counts from then on */
 };
 
 /*
@@ -38,14 +40,12 @@ struct floating {
  */
 int floating_prepare(struct floating *floating, const struct floating_list *list,
 		     const char *group);
-/* Assigns and announces the addresses.  Returns 0 or a positive errno. */
-int floating_assign(struct floating *floating);
+/* Ties the addresses to the lock of @device, and assigns and announces them.  0 or an errno. */
+int floating_assign(struct floating *floating, int device);
 /* Handles events, restores removed addresses and sends what is due.  It may be called any time. */
 void floating_serve(struct floating *floating);
-/* The now_us() of the next announcement, or UINT64_MAX. */
+/* The now_us() at which that is due without an event, or UINT64_MAX. */
 uint64_t floating_due_us(const struct floating *floating);
-/* Why this host cannot serve the addresses, such as "eth0 has no carrier", or NULL if it can. */
-const char *floating_fault(const struct floating *floating);
 void floating_close(struct floating *floating);
 
 #endif

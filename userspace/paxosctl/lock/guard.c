@@ -1,35 +1,85 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The guard is a process outside the lock's cgroup that sleeps until the keeper is gone.  If the
- * command still runs then, it has lost its addresses and its checks, so the guard stops it.  The
- * guard also removes the checks' processes and cgroups, which fencing does not reach.
+ * The guard is a process outside the lock's cgroup.  It prints the keeper's messages, because a log
+ * on a hung disk blocks its writer.  When the keeper is gone, it asks a command that still runs to
+ * stop, and removes the checks' processes and cgroups.  Fencing does not depend on the guard.
  */
 #include <errno.h>
-#include <fcntl.h>
+#include <stdarg.h>
 #include <string.h>
-#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
 #include "guard.h"
-#include "logger.h"
 #include "process.h"
 
 #define CHECK_EXIT_MS 1000
+#define MESSAGE_MAX 512
+/* The keeper waits this long for an acknowledgment, so that a reason precedes its consequences. */
+#define PRINT_WAIT_MS 100
 
-static void stop_command(struct lock_attempt *attempt)
+void guard_warn(const char *format, ...)
 {
-	struct paxos_lock_status status = { 0 };
-	struct stop *stop = &attempt->stop;
+	char text[MESSAGE_MAX];
+	va_list list;
 
-	ioctl(attempt->device, PAXOS_LOCK_STATUS, &status);
-	if (status.state != PAXOS_LOCK_HELD || !attempt->report->started || stop_await(stop, 0))
+	/* Discard the acknowledgments of earlier messages. */
+	while (recv(STDERR_FILENO, text, 1, MSG_DONTWAIT) > 0)
+		;
+	va_start(list, format);
+	vsnprintf(text, sizeof(text), format, list);
+	va_end(list);
+	if (send(STDERR_FILENO, text, strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT) > 0)
+		poll(&(struct pollfd) { STDERR_FILENO, POLLIN, 0 }, 1, PRINT_WAIT_MS);
+}
+
+/* A full pipe or socket would keep this process alive indefinitely. */
+static bool can_print(void)
+{
+	return poll(&(struct pollfd) { STDERR_FILENO, POLLOUT, 0 }, 1, 0) > 0;
+}
+
+/* Returns when the keeper is gone. */
+static void print_messages(int channel, int pidfd)
+{
+	struct pollfd fds[] = { { channel, POLLIN, 0 }, { -1, POLLIN, 0 } };
+	char text[MESSAGE_MAX];
+	struct stat status;
+	ssize_t length;
+
+	/* The reader of a pipe must not wait for this process after the command has exited. */
+	if (!fstat(STDERR_FILENO, &status) && S_ISFIFO(status.st_mode))
+		fds[1].fd = pidfd;
+	while ((length = recv(channel, text, sizeof(text), MSG_DONTWAIT))) {
+		if (length > 0) {
+			if (can_print())
+				warning("%.*s", (int)length, text);
+			send(channel, "", 1, MSG_NOSIGNAL | MSG_DONTWAIT);
+			continue;
+		}
+		if (fds[1].revents) {
+			dup2(STDOUT_FILENO, STDERR_FILENO);
+			fds[1].fd = -1;
+		}
+		poll(fds, 2, -1);
+	}
+}
+
+/* A command without its keeper has lost its addresses and its checks. */
+static void stop_orphan(struct lock_attempt *attempt)
+{
+	struct lock_report *report = attempt->report;
+
+	if (!report->started || report->stopping || stop_await(&attempt->stop, 0) ||
+	    lock_read_status(attempt->device).state != PAXOS_LOCK_HELD)
 		return;
-	attempt->report->stopped = true;
-	logger_warn("giving up lock %s: the keeper process was killed", attempt->request->name);
-	stop_begin(stop);
-	while (!stop_await(stop, stop->kill_us))
-		stop_serve(stop);
+	report->stopping = true;
+	report->stopped = true;
+	stop_begin(&attempt->stop, lock_stop_ms(attempt->request));
+	if (can_print())
+		warning("giving up lock %s: the keeper process was killed", attempt->request->name);
 }
 
 static void remove_checks(const struct lock_attempt *attempt, struct lock_cgroup *cgroups)
@@ -47,26 +97,22 @@ static int spawn(struct lock_attempt *attempt, struct lock_cgroup *cgroups)
 {
 	int ends[2], result, error;
 
-	if (pipe2(ends, O_CLOEXEC))
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends))
 		return errno;
 	result = process_detach("paxos-guard", (int[]) {
 		ends[0], attempt->device, attempt->stop.cgroup, attempt->stop.pidfd,
 		cgroups[CHECK_HOST].parent, cgroups[CHECK_HOST].fd,
-		cgroups[CHECK_HOLDER].parent, cgroups[CHECK_HOLDER].fd, attempt->logger }, 9);
+		cgroups[CHECK_HOLDER].parent, cgroups[CHECK_HOLDER].fd }, 8);
 	error = result < 0 ? errno : 0;
 	if (!result) {
-		char byte;
-
-		logger_attach(attempt->logger);
 		(void)!chdir("/");
-		while (read(ends[0], &byte, 1) > 0)
-			;
-		stop_command(attempt);
+		print_messages(ends[0], attempt->stop.pidfd);
+		stop_orphan(attempt);
 		remove_checks(attempt, cgroups);
 		_exit(EXIT_DONE);
 	}
 	close(ends[0]);
-	attempt->lifeline = ends[1];
+	attempt->guard = ends[1];
 	return error;
 }
 

@@ -4,6 +4,7 @@
 #include <net/if_arp.h>
 #include <netpacket/packet.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "../cli/output.h"
 #include "interfaces.h"
@@ -146,13 +147,14 @@ static bool is_reserved(const struct ifaddrs *entry, const union address *ip)
 	return hosts > 1 && (!host || host == hosts);
 }
 
-static bool ignores_arp(const char *name)
-{
-	int all = interfaces_sysctl("ipv4", "all", "arp_ignore");
-	int own = interfaces_sysctl("ipv4", name, "arp_ignore");
-	int ignore = all > own ? all : own;
+#define IGNORES_ARP "%s would not answer ARP requests for %s: set the sysctl arp_ignore to 0 for it and for all"
 
-	return ignore == 1 || ignore == 2 || ignore == 8;
+static bool ignores_arp(const char *name, const union address *ip)
+{
+	int ignore = MAX(interfaces_sysctl("ipv4", "all", "arp_ignore"),
+			 interfaces_sysctl("ipv4", name, "arp_ignore"));
+
+	return ip->family == AF_INET && (ignore == 1 || ignore == 2 || ignore == 8);
 }
 
 const char *interfaces_find_foreign(const struct ifaddrs *all, const union address *ip)
@@ -184,10 +186,8 @@ int interfaces_check(const struct ifaddrs *all, const struct floating_address *a
 		if (!is_link_of(all, entry, address))
 			continue;
 		on_link = true;
-		if (ip->family == AF_INET && ignores_arp(name))
-			return fail(EXIT_REFUSED,
-				    "%s would not answer ARP requests for %s: set the sysctl arp_ignore to 0 for it and for all",
-				    name, address->text);
+		if (ignores_arp(name, ip))
+			return fail(EXIT_REFUSED, IGNORES_ARP, name, address->text);
 	}
 	if (!on_link)
 		warning("%s is not in the subnet of any interface, so clients need a route to it",
@@ -208,10 +208,11 @@ static void add_link(struct floating_links *links, const struct ifaddrs *entry)
 	link->router = interfaces_sysctl("ipv6", entry->ifa_name, "forwarding");
 }
 
-void interfaces_find_links(const struct ifaddrs *all, const struct floating_address *address,
+bool interfaces_find_links(const struct ifaddrs *all, const struct floating_address *address,
 			   struct floating_links *links, char *fault, size_t size)
 {
 	const struct ifaddrs *broken = NULL;
+	const union address *ip = &address->ip;
 	bool works = false;
 
 	links->count = 0;
@@ -220,17 +221,18 @@ void interfaces_find_links(const struct ifaddrs *all, const struct floating_addr
 		if (!is_link_of(all, entry, address))
 			continue;
 		links->required = true;
-		if (!(entry->ifa_flags & IFF_RUNNING)) {
+		if (!(entry->ifa_flags & IFF_RUNNING) || ignores_arp(entry->ifa_name, ip)) {
 			broken = entry;
-		} else if (!address->has_subnet ||
-			   is_in_subnet(all, entry->ifa_name, &address->ip)) {
+		} else if (!address->has_subnet || is_in_subnet(all, entry->ifa_name, ip)) {
 			works = true;
 			add_link(links, entry);
 		}
 	}
 	if (works || !links->required)
-		return;
-	if (broken)
+		return false;
+	if (broken && broken->ifa_flags & IFF_RUNNING)
+		snprintf(fault, size, IGNORES_ARP, broken->ifa_name, address->text);
+	else if (broken)
 		snprintf(fault, size, "%s %s", broken->ifa_name,
 			 broken->ifa_flags & IFF_UP ? "has no carrier" : "is down");
 	else if (!*address->device)
@@ -240,6 +242,7 @@ void interfaces_find_links(const struct ifaddrs *all, const struct floating_addr
 			 address->text);
 	else
 		snprintf(fault, size, "%s does not exist", address->device);
+	return broken;
 }
 
 bool interfaces_serve(const struct ifaddrs *all, const char *name, const union address *ip)

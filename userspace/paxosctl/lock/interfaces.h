@@ -49,8 +49,8 @@ bool floating_parse(struct value *value);
 const char *interfaces_find_foreign(const struct ifaddrs *all, const union address *ip);
 /* Refuses an address that cannot work on this host.  Returns an exit status. */
 int interfaces_check(const struct ifaddrs *all, const struct floating_address *address);
-/* Updates @links.  If the address lacks a working link, describes why in @fault. */
-void interfaces_find_links(const struct ifaddrs *all, const struct floating_address *address,
+/* Updates @links.  Without a working one, explains it in @fault; true means that one is broken. */
+bool interfaces_find_links(const struct ifaddrs *all, const struct floating_address *address,
 			   struct floating_links *links, char *fault, size_t size);
 /* Whether the interface @name is up and has the address. */
 bool interfaces_serve(const struct ifaddrs *all, const char *name, const union address *ip);

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The keeper is a process in the lock's cgroup that applies the policy of a request.  It tells the
- * waiter when to queue and when to withdraw, owns the addresses, stops the command when the lock
- * should be given up, and implements --min-hold.  Fencing kills it together with the command.
+ * waiter when to queue and when to withdraw, owns the addresses, and implements --min-hold.
+ *
+ * It feeds the kernel's fence while the command should run.  To give the lock up, it sends SIGTERM
+ * and feeds a last time.  The fence also kills the command of a keeper that is stopped or blocked.
  */
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
@@ -17,12 +18,12 @@
 #include "fitness.h"
 #include "guard.h"
 #include "keeper.h"
-#include "logger.h"
 #include "process.h"
 #include "table.h"
 
 /* A lock can be granted with part of its lease gone, just before the next renewal. */
 #define FIRST_RENEWAL_US 1000000
+#define FEED_EVERY_US 1000000
 
 struct posting {
 	enum note_kind kind;
@@ -39,7 +40,6 @@ struct keeper {
 	struct posting state, answer;	/* this request's notes */
 	uint64_t started_us;
 	uint64_t grace_us;		/* see grace_due_us() */
-	bool excused;			/* excuse_failed_check() has printed its message */
 };
 
 /* Notes are advisory, so a request works without them, for example with an older module. */
@@ -104,19 +104,21 @@ static void report_obstacle(const struct keeper *keeper)
 		return;
 	report->obstacle = fitness->obstacle;
 	if (fitness->obstacle)
-		logger_warn("not queueing for lock %s: %s", keeper->request->name, fitness->why);
+		guard_warn("not queueing for lock %s: %s", keeper->request->name, fitness->why);
 	else
-		logger_warn("queueing for lock %s now", keeper->request->name);
+		guard_warn("queueing for lock %s now", keeper->request->name);
 }
 
 /* Returns false if the waiter has given up. */
 static bool await_fitness(struct keeper *keeper)
 {
 	const struct fitness *fitness = &keeper->fitness;
+	const struct check *check = &fitness->check[CHECK_HOST];
 
 	for (; !listen_to_waiter(keeper); await_waiter(keeper)) {
 		refresh(keeper);
-		if (!fitness_is_known(fitness))
+		/* The first check has not finished. */
+		if (!fitness->obstacle && check->command && check->verdict == CHECK_UNKNOWN)
 			continue;
 		report_obstacle(keeper);
 		if (!fitness->obstacle) {
@@ -177,12 +179,24 @@ static void end_checks(struct keeper *keeper)
 		check_end(&keeper->fitness.check[i]);
 }
 
-static void give_up(struct keeper *keeper, const char *why)
+/* Without a reason, the command has ended by itself, and only its leftovers are stopped. */
+static void give_up(struct keeper *keeper, int64_t limit_ms, const char *why)
 {
-	keeper->attempt->report->stopped = true;
-	logger_warn("giving up lock %s: %s", keeper->request->name, why);
-	stop_begin(&keeper->attempt->stop);
+	keeper->attempt->report->stopped = why;
+	if (why)
+		guard_warn("giving up lock %s: %s", keeper->request->name, why);
+	keeper->attempt->report->stopping = true;
 	end_checks(keeper);
+	stop_begin(&keeper->attempt->stop, limit_ms);
+}
+
+/* Has the kernel keep the lock for the rest of --min-hold, even if this process is gone. */
+static void linger(const struct keeper *keeper)
+{
+	int64_t left_ms = keeper->request->min_hold_ms - (now_us() - keeper->started_us) / 1000;
+	uint32_t ms = MIN(MAX(left_ms, 0), PAXOS_LOCK_TIME_MAX_MS);
+
+	ioctl(keeper->attempt->device, PAXOS_LOCK_LINGER, &ms);
 }
 
 /* When --grace must stop the command unless the lease is renewed. */
@@ -208,7 +222,7 @@ static bool is_moving_to_next(const struct keeper *keeper, const struct paxos_lo
 							    own->entry.token);
 }
 
-/* The keeper's own SIGTERM stays pending, for hold_until(). */
+/* The keeper's own SIGTERM stays pending, for hold_minimum(). */
 static bool got_sigterm(const struct lock_attempt *attempt)
 {
 	sigset_t pending;
@@ -219,43 +233,53 @@ static bool got_sigterm(const struct lock_attempt *attempt)
 
 /*
  * A service fails its checks while it shuts down, and the sender of SIGTERM decides how long that
- * may take.  A service manager does not know the other processes that have left the cgroup, so the
- * checks apply again when only those remain.
+ * may take.
  */
-static bool excuse_failed_check(struct keeper *keeper)
+static void excuse_checks(struct keeper *keeper)
 {
-	const struct stop *stop = &keeper->attempt->stop;
-
-	if (keeper->fitness.obstacle != NOTE_CHECK || !got_sigterm(keeper->attempt) ||
-	    (process_has_exited(stop->pidfd) && cgroup_await_empty(stop->cgroup, 0)))
-		return false;
-	if (!keeper->excused)
-		logger_warn("keeping lock %s while the command stops after SIGTERM, although %s",
-			    keeper->request->name, keeper->fitness.why);
-	keeper->excused = true;
-	return true;
+	guard_warn("keeping lock %s while the command stops after SIGTERM, although %s",
+		   keeper->request->name, keeper->fitness.why);
+	end_checks(keeper);
+	memset(keeper->fitness.check, 0, sizeof(keeper->fitness.check));
 }
 
-/* Stops the command if there is a reason. */
+/* A service manager that stops its unit does not know the processes that have left the cgroup. */
+static bool must_stop_rest(const struct lock_attempt *attempt)
+{
+	return process_has_exited(attempt->stop.pidfd) &&
+	       (attempt->request->kill_rest ||
+		(got_sigterm(attempt) && cgroup_await_empty(attempt->stop.cgroup, 0))) &&
+	       !stop_await(&attempt->stop, now_us() + STOP_LEFTOVER_MS * 1000);
+}
+
+/* Stops the command if there is a reason, and otherwise feeds the fence. */
 static void judge_holder(struct keeper *keeper)
 {
 	const struct lock_request *request = keeper->request;
 	const struct paxos_lock_detail *own = lock_queue_find(&keeper->queue, request->name,
 							      request->node, 0);
+	enum note_kind obstacle = keeper->fitness.obstacle;
 
 	keeper->grace_us = grace_due_us(keeper, own);
-	if (request->kill_rest && process_has_exited(keeper->attempt->stop.pidfd)) {
-		stop_begin(&keeper->attempt->stop);
-		end_checks(keeper);
-	} else if (keeper->fitness.obstacle && !excuse_failed_check(keeper)) {
+	if (must_stop_rest(keeper->attempt)) {
+		linger(keeper);
+		give_up(keeper, request->stop_timeout_ms, NULL);
+	} else if (obstacle == NOTE_CHECK && got_sigterm(keeper->attempt)) {
+		excuse_checks(keeper);
+	} else if (obstacle == NOTE_STANDBY) {
+		give_up(keeper, request->stop_timeout_ms, keeper->fitness.why);
+	} else if (obstacle) {
 		/* The next paxosctl may start as soon as the command has exited. */
-		if (keeper->fitness.obstacle == NOTE_CHECK)
+		if (obstacle == NOTE_CHECK)
 			backoff_record(request);
-		give_up(keeper, keeper->fitness.why);
+		give_up(keeper, lock_stop_ms(request), keeper->fitness.why);
 	} else if (request->movable && is_moving_to_next(keeper, own)) {
-		give_up(keeper, "it is being moved to another node");
+		give_up(keeper, request->stop_timeout_ms, "it is being moved to another node");
 	} else if (now_us() >= keeper->grace_us) {
-		give_up(keeper, "its lease has not been renewed, and is about to expire");
+		give_up(keeper, request->grace_ms,
+			"its lease has not been renewed, and is about to expire");
+	} else if (lock_is_supervised(request)) {
+		stop_feed(keeper->attempt->device, lock_feed_ms(request));
 	}
 }
 
@@ -271,10 +295,10 @@ static void hold(struct keeper *keeper)
 		    attempt->check_cgroup[CHECK_HOLDER], CHECK_PASSING);
 	while (!stop_watch(stop, events, fds)) {
 		refresh(keeper);
-		if (!stop->begun)
+		if (!attempt->report->stopping)
 			judge_holder(keeper);
-		stop_serve(stop);
-		await(keeper, fds, STOP_FDS, stop->begun ? stop->kill_us : keeper->grace_us);
+		await(keeper, fds, STOP_FDS, attempt->report->stopping ? UINT64_MAX :
+		      earlier(keeper->grace_us, now_us() + FEED_EVERY_US));
 		post(keeper, &keeper->answer, NOTE_NONE);
 	}
 	/* The service has exited without ever passing its check. */
@@ -282,29 +306,23 @@ static void hold(struct keeper *keeper)
 		backoff_record(keeper->request);
 }
 
-/*
- * A service manager sends SIGTERM once the command has exited, and waits for this process.  The
- * kernel then keeps the lock for the rest of the time.
- */
-static void hold_until(const struct keeper *keeper, uint64_t end_us)
+/* A service manager sends SIGTERM once the command has exited, and waits for this process. */
+static void hold_minimum(const struct keeper *keeper)
 {
+	uint64_t now, end_us = keeper->started_us + keeper->request->min_hold_ms * 1000;
+	struct timespec pause;
 	sigset_t term;
-	uint64_t now;
 
 	sigemptyset(&term);
 	sigaddset(&term, SIGTERM);
 	while ((now = now_us()) < end_us) {
-		uint64_t left_us = end_us - now;
-		struct timespec left = { left_us / 1000000, left_us % 1000000 * 1000 };
-		uint32_t left_ms;
-
-		if (sigtimedwait(&term, NULL, &left) != SIGTERM)
-			continue;
-		left_ms = earlier((end_us - earlier(now_us(), end_us)) / 1000,
-				  PAXOS_LOCK_TIME_MAX_MS);
-		ioctl(keeper->attempt->device, PAXOS_LOCK_LINGER, &left_ms);
-		break;
+		if (lock_is_supervised(keeper->request))
+			stop_feed(keeper->attempt->device, lock_feed_ms(keeper->request));
+		pause = (struct timespec) { 0, earlier(end_us - now, FEED_EVERY_US / 2) * 1000 };
+		if (sigtimedwait(&term, NULL, &pause) == SIGTERM)
+			break;
 	}
+	linger(keeper);
 }
 
 static void keep(struct keeper *keeper)
@@ -321,7 +339,7 @@ static void keep(struct keeper *keeper)
 		return;
 	keeper->started_us = now_us();
 	keeper->grace_us = keeper->started_us + FIRST_RENEWAL_US;
-	error = floating_assign(&keeper->fitness.floating);
+	error = floating_assign(&keeper->fitness.floating, attempt->device);
 	attempt->report->started = !error;
 	tell(keeper, error);
 	if (error)
@@ -332,9 +350,8 @@ static void keep(struct keeper *keeper)
 		return;
 	end_checks(keeper);
 	post(keeper, &keeper->state, NOTE_NONE);
-	close(attempt->lifeline);
 	close(STDERR_FILENO);
-	hold_until(keeper, keeper->started_us + request->min_hold_ms * 1000);
+	hold_minimum(keeper);
 }
 
 /* The waiter's side */
@@ -347,19 +364,20 @@ static int spawn(struct keeper *keeper)
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return errno;
-	int fds[9 + FLOATING_FDS] = {
-		pair[1], keeper->device, attempt->device, attempt->lifeline, attempt->stop.cgroup,
+	int fds[8 + FLOATING_FDS] = {
+		pair[1], keeper->device, attempt->device, attempt->guard, attempt->stop.cgroup,
 		attempt->stop.pidfd, attempt->check_cgroup[0], attempt->check_cgroup[1],
-		attempt->logger,
 	};
 
-	memcpy(fds + 9, keeper->fitness.floating.fd, sizeof(keeper->fitness.floating.fd));
+	memcpy(fds + 8, keeper->fitness.floating.fd, sizeof(keeper->fitness.floating.fd));
 	keeper->channel = pair[1];
 	attempt->keeper = pair[0];
-	result = process_detach("paxos-keeper", fds, 9 + FLOATING_FDS);
+	result = process_detach("paxos-keeper", fds, 8 + FLOATING_FDS);
 	error = result < 0 ? errno : 0;
 	if (!result) {
-		logger_attach(attempt->logger);
+		/* The standard output of a detached process is /dev/null. */
+		dup2(attempt->guard < 0 ? STDOUT_FILENO : attempt->guard, STDERR_FILENO);
+		close(attempt->guard);
 		/* Checks run in the caller's directory.  Otherwise it must not stay busy. */
 		if (lock_has_checks(keeper->request) || !chdir("/"))
 			keep(keeper);
@@ -388,29 +406,17 @@ static int start_in_cgroup(struct keeper *keeper)
 		       code;
 }
 
-static bool may_stop_command(const struct lock_request *request)
-{
-	return request->addresses.count || request->movable || request->grace_ms ||
-	       request->kill_rest;
-}
-
-bool keeper_is_needed(const struct lock_request *request)
-{
-	return may_stop_command(request) || request->min_hold_ms;
-}
-
 int keeper_start(struct lock_attempt *attempt)
 {
 	const struct lock_request *request = attempt->request;
 	const struct lock_cgroup *cgroup = &attempt->cgroup;
 	struct keeper keeper = { .attempt = attempt, .request = request, .device = -1 };
-	int code = EXIT_DONE;
+	int code;
 
 	attempt->keeper = -1;
-	if (!keeper_is_needed(request))
+	if (!lock_has_keeper(request))
 		return lock_cgroup_enter(cgroup, cgroup->fd);
-	attempt->lifeline = -1;
-	attempt->logger = -1;
+	attempt->guard = -1;
 	for (int i = 0; i < CHECK_ROLES; i++)
 		attempt->check_cgroup[i] = -1;
 	attempt->waiter = getpid();
@@ -418,16 +424,13 @@ int keeper_start(struct lock_attempt *attempt)
 		.device = attempt->device,
 		.cgroup = cgroup->command,
 		.pidfd = process_open(getpid()),
-		.grace_ms = lock_stop_ms(request),
 	};
 	if (attempt->stop.pidfd < 0)
 		return fail(EXIT_REFUSED, "cannot open a pidfd: %s", strerror(errno));
-	if (may_stop_command(request))
-		code = logger_start(attempt->stop.pidfd, &attempt->logger) ?: guard_start(attempt);
-	code = code ?: lock_cgroup_enter(cgroup, cgroup->fd) ?: start_in_cgroup(&keeper) ?:
+	code = (lock_is_supervised(request) ? guard_start(attempt) : EXIT_DONE) ?:
+	       lock_cgroup_enter(cgroup, cgroup->fd) ?: start_in_cgroup(&keeper) ?:
 	       lock_cgroup_enter(cgroup, cgroup->command);
-	close(attempt->lifeline);
-	close(attempt->logger);
+	close(attempt->guard);
 	close(attempt->stop.pidfd);
 	for (int i = 0; i < CHECK_ROLES; i++)
 		close(attempt->check_cgroup[i]);

@@ -15,12 +15,9 @@ enum {
 	KEEPER_GRANTED = -3,
 };
 
-/* Does @request need a keeper, and with it a cgroup of its own for the command? */
-bool keeper_is_needed(const struct lock_request *request);
-
 /* These return an exit status; the error has been printed. */
 
-/* Moves the caller to the command's cgroup, and starts the keeper, guard and logger if needed. */
+/* Moves the caller to the command's cgroup, and starts the keeper and the guard if needed. */
 int keeper_start(struct lock_attempt *attempt);
 /* Call once the lock is held.  Returns when the addresses are assigned. */
 int keeper_activate(const struct lock_attempt *attempt);

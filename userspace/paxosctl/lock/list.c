@@ -241,6 +241,11 @@ static int locks_run(const struct args *args)
 	if (code)
 		return code;
 	code = read_listing(args->word[0], name, device, &listing);
+	/* A script would take a stale line for a running holder, and no line for a free lock. */
+	if (!code && settings.brief && !settings.json && !args_has(args, "watch") &&
+	    listing.head.health != PAXOS_LOCK_CURRENT)
+		code = fail(EXIT_UNHEALTHY, "the holders are unknown: %s",
+			    lock_health_text(listing.head.health));
 	if (!code)
 		print_listing(args->word[0], name, &listing);
 	if (!code && args_has(args, "watch"))

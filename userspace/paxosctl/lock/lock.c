@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -28,7 +27,6 @@
 
 #define TOKEN_VARIABLE "PAXOS_LOCK_TOKEN="
 #define EXIT_WAIT_MS 1000	/* for processes that are already exiting */
-#define LEFTOVER_WAIT_MS 100	/* for others, before they are reported */
 
 static int execute(struct lock_attempt *attempt)
 {
@@ -77,15 +75,19 @@ static int become_command(struct lock_attempt *attempt)
 static bool leaves_processes(const struct lock_attempt *attempt)
 {
 	const struct lock_request *request = attempt->request;
+	const struct lock_report *report = attempt->report;
 	struct stop stop = {
 		.device = attempt->device, .cgroup = attempt->cgroup.command, .pidfd = -1,
 	};
-	int64_t wait_ms = cgroup_has_processes(stop.cgroup) ? LEFTOVER_WAIT_MS : EXIT_WAIT_MS;
+	int64_t wait_ms = cgroup_has_processes(stop.cgroup) ? STOP_LEFTOVER_MS : EXIT_WAIT_MS;
 	bool gone;
 
-	if (request->kill_rest || attempt->report->stopped)
-		wait_ms = lock_stop_ms(request) + request->margin_ms;
+	if (request->kill_rest || report->stopped)
+		wait_ms = MAX(request->stop_timeout_ms, lock_stop_ms(request)) +
+			  STOP_LEFTOVER_MS + request->margin_ms;
 	gone = stop_await(&stop, now_us() + wait_ms * 1000);
+	if (request->kill_rest && report->stopping && !report->stopped)
+		warning("--kill-rest has stopped processes that the command left behind");
 	if (!gone)
 		warning("the command has exited, but its other processes still hold lock %s: see cgroup %s/%s%s",
 			request->name, attempt->cgroup.parent_path, attempt->cgroup.name,
@@ -98,14 +100,16 @@ static int report_fencing(const struct lock_request *request,
 			  const struct paxos_lock_status *status, int code)
 {
 	const char *outcome = code == EXIT_SIGNAL + SIGKILL ? ", so the command was killed" : "";
+	const char *why = "its lease could not be renewed", *advice = "";
 
-	if (status->flags & PAXOS_LOCK_ESCAPED)
-		return fail(EXIT_SIGNAL + SIGKILL,
-			    "lost lock %s of group %s: a process left its cgroup%s (fenced); for su, sudo or systemd-run --scope, take the lock as root",
-			    request->name, request->group, outcome);
-	return fail(EXIT_SIGNAL + SIGKILL,
-		    "lost lock %s of group %s: its lease could not be renewed%s (fenced)",
-		    request->name, request->group, outcome);
+	if (status->flags & PAXOS_LOCK_UNFED)
+		why = "its keeper process was stopped or blocked";
+	if (status->flags & PAXOS_LOCK_ESCAPED) {
+		why = "a process left its cgroup";
+		advice = "; for su, sudo or systemd-run --scope, take the lock as root";
+	}
+	return fail(EXIT_SIGNAL + SIGKILL, "lost lock %s of group %s: %s%s (fenced)%s",
+		    request->name, request->group, why, outcome, advice);
 }
 
 /* Waiting for the release lets the caller's next command, on any node, find the lock free. */
@@ -113,11 +117,12 @@ static int finish(struct lock_attempt *attempt, int code)
 {
 	const struct lock_request *request = attempt->request;
 	const struct lock_report *report = attempt->report;
-	struct paxos_lock_status status = { 0 };
+	struct paxos_lock_status status = lock_read_status(attempt->device);
 	bool fenced, lingers;
 
-	ioctl(attempt->device, PAXOS_LOCK_STATUS, &status);
-	fenced = status.state == PAXOS_LOCK_FENCED;
+	/* The fence also ends a command that does not stop in time. */
+	fenced = status.state == PAXOS_LOCK_FENCED &&
+		 !(report->stopping && status.flags & PAXOS_LOCK_UNFED);
 	if (fenced)
 		code = report_fencing(request, &status, code);
 	else if (report->stopped)
@@ -133,46 +138,34 @@ static int finish(struct lock_attempt *attempt, int code)
 
 static int run_in_place(struct lock_attempt *attempt)
 {
-	int code = lock_cgroup_create(&attempt->cgroup, keeper_is_needed(attempt->request));
+	int code = become_command(attempt);
 
-	if (code)
-		return code;
-	code = become_command(attempt);
-	lock_cgroup_leave(&attempt->cgroup);
-	return finish(attempt, code);
-}
-
-static int run_as_child(struct lock_attempt *attempt, struct relay *relay)
-{
-	int code = lock_cgroup_create(&attempt->cgroup, keeper_is_needed(attempt->request));
-	pid_t child, wrapper = getpid();
-
-	if (code)
-		return code;
-	child = fork();
-	if (!child) {
-		/* A request whose wrapper was killed must not start its command later. */
-		if (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != wrapper)
-			_exit(EXIT_REFUSED);
-		relay_end(relay);
-		_exit(become_command(attempt));
-	}
-	code = child < 0 ? fail(EXIT_REFUSED, "cannot fork: %s", strerror(errno)) :
-			   relay_wait(relay, child);
-	/* The waiter may have been exiting already when the signal was forwarded. */
-	if (attempt->report->requeue)
-		relay->fatal = relay->ending;
+	cgroup_move_to(attempt->cgroup.parent);
 	return finish(attempt, code);
 }
 
 static int run_wrapped(struct lock_attempt *attempt)
 {
+	pid_t child, wrapper = getpid();
 	struct relay relay;
 	int code;
 
 	relay_begin(&relay);
 	relay.terminated = &attempt->report->terminated;
-	code = run_as_child(attempt, &relay);
+	child = fork();
+	if (!child) {
+		/* A request whose wrapper was killed must not start its command later. */
+		if (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != wrapper)
+			_exit(EXIT_REFUSED);
+		relay_end(&relay);
+		_exit(become_command(attempt));
+	}
+	code = child < 0 ? fail(EXIT_REFUSED, "cannot fork: %s", strerror(errno)) :
+			   relay_wait(&relay, child);
+	/* The waiter may have been exiting already when the signal was forwarded. */
+	if (attempt->report->requeue)
+		relay.fatal = relay.ending;
+	code = finish(attempt, code);
 	relay_end(&relay);
 	return code;
 }
@@ -186,25 +179,23 @@ static int run_attempts(const struct lock_request *request, int device, struct l
 
 	do {
 		report->requeue = false;
-		code = request->no_fork ? run_in_place(&attempt) : run_wrapped(&attempt);
+		code = lock_cgroup_create(&attempt.cgroup, lock_has_keeper(request)) ?:
+		       request->no_fork ? run_in_place(&attempt) : run_wrapped(&attempt);
 		close(attempt.device);
 	} while (report->requeue &&
 		 !(code = lock_table_open(request->group, &attempt.device, &table)));
 	return code;
 }
 
-static int prepare(struct lock_request *request, int device)
+static int prepare(struct lock_request *request, int device, const struct paxos_lock_table *head)
 {
 	struct lock_queue queue;
-	int code = lock_queue_refresh(request->group, device, &queue);
 
-	if (!code && request->grace_ms)
-		code = lock_queue_require_details(&queue, "--grace");
-	if (code)
-		return code;
-	text_uuid(queue.head.cluster, request->cluster);
-	request->node = queue.head.node;
-	return lock_choose_lease(request, queue.head.lease_min_ms) ?:
+	if (request->grace_ms && !lock_queue_read(device, &queue) && !queue.detailed)
+		return fail(EXIT_REFUSED, "--grace needs a newer paxos_lock module");
+	text_uuid(head->cluster, request->cluster);
+	request->node = head->node;
+	return lock_choose_lease(request, head->lease_min_ms) ?:
 	       lock_context_prepare(&request->context);
 }
 
@@ -223,7 +214,7 @@ static int lock_run(const struct args *args)
 	report = mmap(NULL, sizeof(*report), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 		      -1, 0);
 	must(report == MAP_FAILED ? NULL : report);
-	code = prepare(&request, device);
+	code = prepare(&request, device, &table.head);
 	if (code)
 		close(device);
 	else

@@ -57,6 +57,8 @@ static int plan(struct move *move)
 	const struct paxos_lock_detail *target = lock_queue_find(queue, move->name, move->to, 0);
 	const struct paxos_lock_detail *holder = lock_queue_find(queue, move->name, 0, 0);
 
+	if (!queue->detailed)
+		return fail(EXIT_REFUSED, "moving a lock needs a newer paxos_lock module");
 	if (queue->head.health != PAXOS_LOCK_CURRENT)
 		return fail(EXIT_UNHEALTHY, "cannot move lock %s: %s", move->name,
 			    lock_health_text(queue->head.health));
@@ -155,8 +157,7 @@ static int move_run(const struct args *args)
 		return code;
 	move.group = args->word[0];
 	move.name = args->word[1];
-	code = lock_queue_refresh(move.group, move.device, &move.queue) ?:
-	       lock_queue_require_details(&move.queue, "moving a lock") ?: plan(&move);
+	code = lock_queue_refresh(move.group, move.device, &move.queue) ?: plan(&move);
 	if (!code && move.from != move.to)
 		code = carry_out(&move);
 	if (!code)

@@ -75,11 +75,6 @@ int process_open(pid_t pid)
 	return syscall(SYS_pidfd_open, pid, 0);
 }
 
-void process_signal(int pidfd, int number)
-{
-	syscall(SYS_pidfd_send_signal, pidfd, number, NULL, 0);
-}
-
 bool process_has_exited(int pidfd)
 {
 	struct pollfd exited = { pidfd, POLLIN, 0 };

@@ -21,7 +21,6 @@ void process_close_others(const int *keep, size_t count);
 
 /* Returns a pidfd, or -1. */
 int process_open(pid_t pid);
-void process_signal(int pidfd, int number);
 bool process_has_exited(int pidfd);
 
 /* poll() until the now_us() @due_us.  UINT64_MAX means no limit. */

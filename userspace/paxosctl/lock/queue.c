@@ -4,7 +4,6 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
-#include "../cli/output.h"
 #include "queue.h"
 #include "table.h"
 
@@ -41,14 +40,6 @@ int lock_queue_refresh(const char *group, int device, struct lock_queue *queue)
 	int error = lock_queue_read(device, queue);
 
 	return lock_table_judge(group, error, &queue->head);
-}
-
-int lock_queue_require_details(const struct lock_queue *queue, const char *feature)
-{
-	if (queue->detailed)
-		return EXIT_DONE;
-	return fail(EXIT_REFUSED, "%s needs a newer paxos_lock module than the one that is loaded",
-		    feature);
 }
 
 bool lock_row_requests(const struct paxos_lock_detail *row, const char *name)

@@ -23,8 +23,6 @@ static inline const struct paxos_lock_detail *lock_queue_end(const struct lock_q
 int lock_queue_read(int device, struct lock_queue *queue);
 /* The same, but returns an exit status, and fails if the table has halted. */
 int lock_queue_refresh(const char *group, int device, struct lock_queue *queue);
-/* Returns an exit status: an error that names @feature unless the queue is detailed. */
-int lock_queue_require_details(const struct lock_queue *queue, const char *feature);
 
 /* Is @row a request for the lock @name, and not a note? */
 bool lock_row_requests(const struct paxos_lock_detail *row, const char *name);

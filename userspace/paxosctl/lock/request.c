@@ -5,11 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
-
-#include <linux/paxos_lock.h>
 
 #include "../cli/output.h"
 #include "../commands.h"
@@ -76,6 +73,8 @@ const struct option_row lock_options[] = {
 	{ "private-mounts", NULL, "use a new mount namespace", AS_FLAG(context.private_mounts) },
 	{ "grace", "SECONDS", "send SIGTERM when only this much of the lease is left",
 	  AS_TIME(grace_ms, 1, PAXOS_LOCK_TIME_MAX_MS / 2) },
+	{ "stop-timeout", "SECONDS", "the time to stop for a move or standby (default --grace or 5)",
+	  AS_TIME(stop_timeout_ms, 1, PAXOS_LOCK_TIME_MAX_MS) },
 	{ "kill-rest", NULL, "stop the other processes when the first exits", AS_FLAG(kill_rest) },
 	{ "movable", NULL, "obey move and standby; checks imply this", AS_FLAG(movable) },
 	{ "check", "STRING", "queue and hold only while this shell command succeeds",
@@ -112,12 +111,30 @@ static int complete_checks(const struct args *args, struct lock_request *request
 			return args_fail(args, "check settings need --check or --check-holder");
 	if (!checks->timeout_ms)
 		checks->timeout_ms = MAX(checks->interval_ms, CHECK_TIMEOUT_DEFAULT_MS);
-	request->movable |= lock_has_checks(request);
+	request->movable |= lock_has_checks(request) || args_has(args, "stop-timeout");
 	if (request->movable && strlen(request->name) > NOTE_LOCK_NAME_MAX)
 		return args_fail(args,
 				 "with --movable or a check, a name has at most %u characters",
 				 NOTE_LOCK_NAME_MAX);
 	return EXIT_DONE;
+}
+
+static void warn_of_delegation(char *const *argv)
+{
+	const char *name = strrchr(argv[0], '/') ? strrchr(argv[0], '/') + 1 : argv[0];
+	bool client = !strcmp(name, "systemctl") || !strcmp(name, "service") ||
+		      !strcmp(name, "docker");
+	bool delegates = !strcmp(name, "systemd-run");
+
+	while (*++argv)
+		if (!strcmp(*argv, "--scope"))
+			return;
+		else if (client)
+			delegates |= !strcmp(*argv, "start") || !strcmp(*argv, "restart") ||
+				     !strcmp(*argv, "run");
+	if (delegates)
+		warning("%s hands the work to a daemon, where the lock cannot stop it, so two hosts may run it: lock the service's own command",
+			name);
 }
 
 /* Without "--", paxosctl would take the command's options for its own. */
@@ -141,6 +158,7 @@ static int take_command(const struct args *args, struct lock_request *request)
 	if (args->count - args->literal < 2)
 		return args_fail(args, "GROUP and NAME must come before --");
 	request->argv = args->word + 2;
+	warn_of_delegation(request->argv);
 	return EXIT_DONE;
 }
 
@@ -159,6 +177,7 @@ int lock_parse(const struct args *args, struct lock_request *request)
 		request->wait_ms = 0;
 	if (request->no_fork && args->in_batch)
 		return args_fail(args, "--no-fork cannot be used in a batch");
+	request->stop_timeout_ms = request->stop_timeout_ms ?: lock_stop_ms(request);
 	request->group = args->word[0];
 	request->name = args->word[1];
 	return take_command(args, request) ?: lock_check_name(args, request->name) ?:
@@ -211,8 +230,12 @@ int lock_find_program(struct lock_request *request)
 int lock_choose_lease(struct lock_request *request, uint32_t least_ms)
 {
 	/* The part of the lease before the SIGTERM must outlast an election. */
+	uint32_t usual_ms = MAX(least_ms, PAXOS_LOCK_LEASE_DEFAULT_MS) + request->grace_ms;
+
+	/* An eviction waits for 1.25 leases, so --min-hold then outlasts a failure of this host. */
 	if (!request->lease_ms)
-		request->lease_ms = MAX(least_ms, PAXOS_LOCK_LEASE_DEFAULT_MS) + request->grace_ms;
+		request->lease_ms = MAX(usual_ms, MIN(request->min_hold_ms * 4 / 5,
+						      PAXOS_LOCK_TIME_MAX_MS));
 	if (request->lease_ms >= least_ms + request->grace_ms)
 		return EXIT_DONE;
 	if (request->grace_ms)

@@ -3,6 +3,8 @@
 #define PAXOSCTL_LOCK_REQUEST_H
 
 #include <limits.h>
+#include <sys/param.h>
+#include <linux/paxos_lock.h>
 
 #include "../cli/args.h"
 #include "interfaces.h"
@@ -33,6 +35,7 @@ struct lock_request {
 	struct lock_context context;
 	struct check_options checks;
 	int64_t grace_ms;		/* 0: no SIGTERM before the deadline */
+	int64_t stop_timeout_ms;	/* from SIGTERM to SIGKILL in a planned stop */
 	bool no_fork, reset, verbose, kill_rest, movable;
 
 	uint64_t began_us;		/* @wait_ms counts from here */
@@ -47,10 +50,28 @@ static inline bool lock_has_checks(const struct lock_request *request)
 	return request->checks.command[CHECK_HOST] || request->checks.command[CHECK_HOLDER];
 }
 
-/* The time from SIGTERM to SIGKILL when paxosctl stops the command. */
+/* The time from SIGTERM to SIGKILL after a failure. */
 static inline int64_t lock_stop_ms(const struct lock_request *request)
 {
 	return request->grace_ms ?: 5000;
+}
+
+/* Does the request have a keeper that feeds its fence, and that may stop the command? */
+static inline bool lock_is_supervised(const struct lock_request *request)
+{
+	return request->addresses.count || request->movable || request->grace_ms ||
+	       request->kill_rest;
+}
+
+static inline bool lock_has_keeper(const struct lock_request *request)
+{
+	return lock_is_supervised(request) || request->min_hold_ms;
+}
+
+/* How long the command outlasts a keeper that does not run. */
+static inline uint32_t lock_feed_ms(const struct lock_request *request)
+{
+	return MAX(request->lease_ms, PAXOS_LOCK_LEASE_DEFAULT_MS);
 }
 
 /* These return an exit status; the error has been printed. */

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../../lib/ipc.h"
 #include "../cli/output.h"
 #include "../commands.h"
 #include "../group/conf.h"
@@ -11,7 +12,8 @@
 #include "process.h"
 #include "table.h"
 
-#define WAIT_DEFAULT_MS 60000
+#define LEAVE_MS 60000
+#define RETURN_MS 5000
 
 static bool is_movable_here(const struct lock_queue *queue, const struct paxos_lock_detail *row)
 {
@@ -33,6 +35,24 @@ static bool has_left(const struct lock_queue *before, const struct lock_queue *q
 	return true;
 }
 
+/* Has a request of this host yet to notice that the standby is over? */
+static bool is_resting(const struct lock_queue *before, const struct lock_queue *queue)
+{
+	uint16_t node = queue->head.node;
+	enum note_kind absence;
+	struct note note;
+
+	for (const struct paxos_lock_detail *row = before->row;
+	     row < lock_queue_end(before); row++) {
+		if (row->entry.node != node || !note_parse(row, &note) || note.kind != NOTE_STANDBY)
+			continue;
+		absence = note_absence(queue, note.lock, node);
+		if (absence ? absence == NOTE_STANDBY : !lock_queue_find(queue, note.lock, node, 0))
+			return true;
+	}
+	return false;
+}
+
 static void warn_of_rest(const struct lock_queue *before, const struct lock_queue *queue)
 {
 	for (const struct paxos_lock_detail *row = before->row;
@@ -46,14 +66,16 @@ static void warn_of_rest(const struct lock_queue *before, const struct lock_queu
 				row->entry.name);
 }
 
-static int await_leaving(const char *group, int device, const struct lock_queue *before)
+static int await_effect(const char *group, int device, const struct lock_queue *before, bool on)
 {
-	uint64_t end_us = now_us() + (settings.timeout_ms ?: WAIT_DEFAULT_MS) * 1000ull;
+	uint64_t end_us = now_us() + (settings.timeout_ms ?: on ? LEAVE_MS : RETURN_MS) * 1000ull;
 	struct lock_queue queue = *before;
 
-	while (!has_left(before, &queue)) {
+	while (on ? !has_left(before, &queue) : is_resting(before, &queue)) {
 		int code;
 
+		if (!on && (queue.head.health != PAXOS_LOCK_CURRENT || now_us() >= end_us))
+			break;
 		if (queue.head.health != PAXOS_LOCK_CURRENT)
 			return fail(EXIT_UNHEALTHY,
 				    "this host is on standby, but cannot hand its locks over: %s",
@@ -67,7 +89,33 @@ static int await_leaving(const char *group, int device, const struct lock_queue 
 		if (code)
 			return code;
 	}
-	warn_of_rest(before, &queue);
+	if (on)
+		warn_of_rest(before, &queue);
+	return EXIT_DONE;
+}
+
+static int check_successors(const char *group, const struct lock_queue *queue)
+{
+	struct ipc_status status;
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++) {
+		const struct paxos_lock_detail *next = row;
+
+		if (settings.force || !is_movable_here(queue, row) ||
+		    !(row->entry.flags & PAXOS_LOCK_FIRST))
+			continue;
+		while (next && (next->entry.node == row->entry.node ||
+				next->entry.flags & PAXOS_LOCK_CHALLENGED))
+			next = lock_queue_find(queue, row->entry.name, 0, next->entry.token);
+		if (!next)
+			return fail(EXIT_REFUSED,
+				    "no other host waits for lock %s, so standby would leave it without a holder: see paxosctl locks %s, or use --force",
+				    row->entry.name, group);
+	}
+	if (ipc && !ipc_status(ipc, group, &status) && !status.quorum.safe_to_stop)
+		warning("do not stop this host: group %s needs it; see paxosctl status", group);
 	return EXIT_DONE;
 }
 
@@ -75,18 +123,18 @@ static int change(const char *group, int device, const struct marker *marker, bo
 {
 	struct lock_queue before;
 	bool running = device >= 0 && !lock_queue_read(device, &before);
-	int error = on ? marker_set(marker) : marker_remove(marker);
+	int error, code = on && running ? check_successors(group, &before) : EXIT_DONE;
 
+	if (code)
+		return code;
+	error = on ? marker_publish(marker) : marker_remove(marker);
 	if (error)
 		return fail(EXIT_REFUSED, "cannot %s %s: %s", on ? "create" : "remove",
 			    marker->path, strerror(-error));
-	if (!on || !running)
-		return EXIT_DONE;
-	if (before.detailed)
-		return await_leaving(group, device, &before);
-	warning("the loaded paxos_lock module cannot report progress; see paxosctl locks %s",
-		group);
-	return EXIT_DONE;
+	if (running && on && !before.detailed)
+		warning("the loaded paxos_lock module cannot report progress; see paxosctl locks %s",
+			group);
+	return running && before.detailed ? await_effect(group, device, &before, on) : EXIT_DONE;
 }
 
 /* A group that is configured need not be running.  *@device is then -1. */
@@ -135,4 +183,4 @@ static int standby_run(const struct args *args)
 
 COMMAND(standby, "standby", standby_run, CATEGORY_LOCKS, "GROUP [on|off]",
 	"keep this host from holding movable locks, or undo that", .example = "locks on",
-	.changes = true);
+	.force = "go on standby even if no other host can take a lock", .changes = true);

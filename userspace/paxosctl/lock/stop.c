@@ -1,50 +1,52 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * The one way in which paxosctl stops a locked command: SIGTERM, and SIGKILL after a grace period.
- * The kernel releases the lock when the processes are gone, so a slow stop is never unsafe.
- */
+/* Asks a locked command to stop, and watches its processes.  The kernel's fence kills them. */
+#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/ioctl.h>
+#include <sys/syscall.h>
 #include <unistd.h>
-
-#include <linux/paxos_lock.h>
 
 #include "../../lib/clock.h"
 #include "cgroup.h"
 #include "process.h"
 #include "stop.h"
 
-/* A child that is being forked can miss a signal, so SIGKILL is repeated. */
-#define KILL_AGAIN_US 100000
+struct paxos_lock_status lock_read_status(int device)
+{
+	struct paxos_lock_status status = { .state = PAXOS_LOCK_FAILED };
+
+	ioctl(device, PAXOS_LOCK_STATUS, &status);
+	return status;
+}
+
+int stop_feed(int device, uint32_t ms)
+{
+	return ioctl(device, PAXOS_LOCK_FEED, &ms) ? errno : 0;
+}
 
 static bool signal_lineage(const struct stop *stop, uint32_t number)
 {
 	return !ioctl(stop->device, PAXOS_LOCK_SIGNAL, &number);
 }
 
-/* Without lineages, as with an older module, only the first process is known. */
+/* Without lineages, only the first process is known. */
 static void signal_all(const struct stop *stop, int number)
 {
 	if (!signal_lineage(stop, number))
-		process_signal(stop->pidfd, number);
+		syscall(SYS_pidfd_send_signal, stop->pidfd, number, NULL, 0);
 }
 
-void stop_begin(struct stop *stop)
+void stop_begin(const struct stop *stop, uint32_t ms)
 {
-	stop->begun = true;
-	stop->kill_us = now_us() + stop->grace_ms * 1000;
+	bool old_module = stop_feed(stop->device, ms) == ENOTTY;
+
 	signal_all(stop, SIGTERM);
 	signal_all(stop, SIGCONT);
-}
-
-void stop_serve(struct stop *stop)
-{
-	if (!stop->begun || now_us() < stop->kill_us)
-		return;
-	cgroup_kill(stop->cgroup);
-	signal_all(stop, SIGKILL);
-	stop->kill_us = now_us() + KILL_AGAIN_US;
+	for (; old_module && !stop_await(stop, now_us() + ms * 1000ull); ms = STOP_LEFTOVER_MS) {
+		cgroup_kill(stop->cgroup);
+		signal_all(stop, SIGKILL);
+	}
 }
 
 int stop_open_events(const struct stop *stop)

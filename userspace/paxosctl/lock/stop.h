@@ -5,23 +5,23 @@
 #include <poll.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <linux/paxos_lock.h>
 
 #define STOP_FDS 3
+#define STOP_LEFTOVER_MS 100	/* a process that outlives the first one by more is left over */
 
-/* The processes of a command, and the progress of stopping them. */
+/* The processes of a command. */
 struct stop {
 	int device;		/* that has the request, whose lineage may have left the cgroup */
 	int cgroup;
 	int pidfd;		/* of the first process, or -1 */
-	int64_t grace_ms;
-	bool begun;
-	uint64_t kill_us;	/* once begun, when stop_serve() is due */
 };
 
-/* Sends SIGTERM. */
-void stop_begin(struct stop *stop);
-/* Sends SIGKILL if the grace period is over. */
-void stop_serve(struct stop *stop);
+struct paxos_lock_status lock_read_status(int device);
+/* Has the kernel fence the request of @device in @ms, unless this is repeated.  0 or an errno. */
+int stop_feed(int device, uint32_t ms);
+/* Sends SIGTERM, and feeds a last time.  If the module cannot be fed, it waits and kills. */
+void stop_begin(const struct stop *stop, uint32_t ms);
 
 /* Opens the descriptor that stop_watch() needs. */
 int stop_open_events(const struct stop *stop);

@@ -110,6 +110,10 @@ static int explain(const char *group, int error)
 		return fail(EXIT_REFUSED,
 			    "group %s is not a lock group: create one with locks = yes or --locks",
 			    group);
+	if (error == -ENXIO && !access("/sys/class/misc/paxos-lock", F_OK) &&
+	    access(PAXOS_LOCK_DEVICE, F_OK))
+		return fail(EXIT_UNHEALTHY, "%s is missing here: a unit needs PrivateDevices=no",
+			    PAXOS_LOCK_DEVICE);
 	if (error == -ENXIO)
 		return fail(EXIT_UNHEALTHY,
 			    "group %s is not attached to paxos_lock, or %s is missing: run paxosctl up %s",
