@@ -61,7 +61,8 @@ tier_locks-upgrade() {
 tier_locks-recipes() {
 	local root status=0
 	root=$(tests/locks/guest/session-root) &&
-		in_guest stock full 900 locks-sessions --virtual-time --file "$root:/" || status=1
+		in_guest stock full 900 locks-sessions --virtual-time --file "$root:/" \
+			--file userspace/docs/locks.md:/ || status=1
 	with_module stock tests/locks/system/lock-recipes && return $status
 }
 

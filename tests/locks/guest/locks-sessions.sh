@@ -34,6 +34,7 @@ with_services() { # command...
 	cd $root/jobs && rm -f ./* || return
 	"$@" || { status=1; dmesg | tail; }
 	inside systemctl stop a b '*-*.scope'
+	rm -rf $root/etc/systemd/system/[ab].service* && inside systemctl daemon-reload
 	return $status
 }
 
@@ -46,6 +47,43 @@ is_fenced_in_a_scope() { # arguments of paxosctl lock...
 users_sudo_is_stopped() {
 	service a 1 User=app kv x -- sudo -E witness run a && eventually grep -F 'left its cgroup' a.log &&
 		eventually has_requests 2 0 && ! pidof sudo witness
+}
+
+# The worker is in a login session, of which the unit knows nothing.
+unit_ends_with_its_worker() { # command...
+	# shellcheck disable=SC2016 # systemd and then the shell expand the dollars
+	service a 1 User=root -F --movable kv x -- su app -c 'witness run a & echo $$$$ >master; wait' &&
+		starts a && service b 2 User=root kv x -- witness run b && eventually has_requests 2 2 &&
+		follows_promptly b a "$@"
+}
+
+master_crashes() { inside sh -c "kill -KILL $(<master)"; }
+
+# The file of the guide, without the lines that name the group's unit and the daemon.
+drop_in() { # name
+	sed -n "\\|^# /etc/systemd/system/.*/$1\$|,/^\`/p" /locks.md | grep -v -e paxos@ -e '^`' -e '^ExecStart=.'
+}
+
+packaged_unit() { # job node type command
+	local unit=$root/etc/systemd/system/$1.service
+	printf '%s\n' '[Service]' "Type=$3" "ExecStart=$4" User=app "SupplementaryGroups=$users" WorkingDirectory=/jobs \
+		"NetworkNamespacePath=/netns/n$2" "StandardOutput=append:/jobs/$1.log" KillMode=mixed \
+		ProtectSystem=strict ReadWritePaths=/jobs CapabilityBoundingSet= SystemCallFilter=@system-service \
+		RestrictAddressFamilies=AF_INET {NoNewPrivileges,MemoryDenyWriteExecute,RestrictNamespaces}=yes \
+		Private{Tmp,Devices,Users}=yes Protect{Home,ControlGroups,KernelTunables,KernelModules}=yes >"$unit" &&
+		mkdir "$unit.d" && drop_in lock.conf >"$unit.d/lock.conf" &&
+		printf '%s\n' '[Service]' "ExecStart=paxosctl lock -F --movable kv x -- $4" \
+			>>"$unit.d/lock.conf" &&
+		{ [ "$3" != forking ] || drop_in forking.conf >"$unit.d/forking.conf"; } &&
+		inside systemctl daemon-reload && inside systemctl start "$1"
+}
+
+drop_in_works() { # type, end of the command
+	packaged_unit a 1 "$1" "sh -c 'witness run a $2'" && starts a &&
+		packaged_unit b 2 "$1" "sh -c 'witness run b $2'" && eventually has_requests 2 2 &&
+		stays_held 3 && is 0 inside systemctl show --value -p NRestarts a &&
+		px 3 move kv x 2 && follows b a && is_gone a && eventually has_requests 2 2 && rm a &&
+		cut_off 2 && follows a b && is_gone b
 }
 
 fenced() { # name, arguments of paxosctl lock...
@@ -62,3 +100,9 @@ fenced "sudo" kv x -- sudo -E -u app witness run a
 fenced "systemd-run --scope" kv x -- systemd-run --scope witness run a
 scenario "sudo under an unprivileged user's lock is stopped with a message" \
 	with_services users_sudo_is_stopped
+scenario "a worker under su ends when its master crashes" \
+	with_services unit_ends_with_its_worker master_crashes
+scenario "and when its unit is stopped" with_services unit_ends_with_its_worker inside systemctl stop a
+scenario "the guide's drop-in locks a sandboxed unit" with_services drop_in_works simple ''
+scenario "also one of Type=notify" with_services drop_in_works notify ''
+scenario "also one of Type=forking" with_services drop_in_works forking '&'
