@@ -177,8 +177,9 @@ static void read_group_view(struct lock_space *space, struct paxos_status *statu
 		return;
 	}
 	for (i = 0; i < count; i++) {
-		/* A node that has lost durable state is still heard, but can release nothing. */
-		if (!members[i].up || members[i].health == PAXOS_HEALTH_FORGOTTEN)
+		/* A node that is deaf or has lost durable state is heard, but releases nothing. */
+		if (!members[i].up || members[i].one_way ||
+		    members[i].health == PAXOS_HEALTH_FORGOTTEN)
 			continue;
 		view->up[view->up_count++] = members[i].node;
 		lowest = min(lowest, members[i].node);

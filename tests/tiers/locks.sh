@@ -5,7 +5,7 @@
 
 add_tiers check locks:60
 add_tiers lab locks-long:900 locks-recipes:790 locks-upgrade:440 locks-mutants:340 \
-	locks-takeovers:310 locks-nginx:250 locks-simulator:120
+	locks-takeovers:310 locks-nginx:250 locks-faults:200 locks-simulator:120
 [ -z "${LONG-}" ] || add_tiers lab locks-debug:7000 locks-keepalived:1200
 need history locks-upgrade
 need root locks-recipes locks-nginx locks-keepalived
@@ -15,6 +15,7 @@ lock_parts="locks locks-checks locks-fencing locks-rights locks-calls locks-grou
 lock_parts+=" locks-turns locks-escapes locks-holders"
 
 tier_locks() { in_guest stock full 900 locks-quick --virtual-time; }
+tier_locks-faults() { in_guest stock "$(sized full long)" 7200 locks-faults --virtual-time; }
 tier_locks-nginx() { with_module stock tests/locks/system/from-keepalived; }
 tier_locks-mutants() { tests/locks/mutants/run; }
 tier_locks-debug() { selftests debug small 7200 "$lock_parts locks-realtime teardown" --cpus 2; }

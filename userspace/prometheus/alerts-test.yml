@@ -188,6 +188,36 @@ tests:
       - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="PaxosMetricsMissing"}', value: 1}]}
       - {expr: *firing, eval_time: 60m, exp_samples: [{labels: '{alertname="PaxosMetricsMissing"}', value: 1}]}
 
+  - name: one host knows that the holder is dead
+    interval: 1m
+    input_series:
+      - {series: 'paxos_lock_held{instance="h1",group="kv",node="1",lock="www"}', values: '1 0x3 1'}
+      - {series: 'paxos_lock_held{instance="h2",group="kv",node="2",lock="www"}', values: '1x5'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="PaxosLockNoHolder"}', value: 1}]}
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+
+  - name: a service is stopped on all hosts, and a job ends
+    interval: 1m
+    input_series:
+      - {series: 'paxos_lock_held{instance="h1",group="kv",node="1",lock="www"}', values: '1x5 stale'}
+      - {series: 'paxos_lock_standbys{instance="h1",group="kv",node="1",lock="www"}', values: '1x5 stale'}
+      - {series: 'paxos_lock_held{instance="h1",group="kv",node="1",lock="job"}', values: '1 stale'}
+      - {series: 'paxos_lock_standbys{instance="h1",group="kv",node="1",lock="job"}', values: '0 stale'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 7m, exp_samples: []}
+      - {expr: *firing, eval_time: 8m, exp_samples: [{labels: '{alertname="PaxosLockNoHolder"}', value: 1}]}
+
+  - name: a lock has no standby
+    interval: 1m
+    input_series:
+      - {series: 'paxos_lock_held{instance="h1",group="kv",node="1",lock="www"}', values: '1x20'}
+      - {series: 'paxos_lock_standbys{instance="h1",group="kv",node="1",lock="www"}', values: '1 0x19'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 15m, exp_samples: []}
+      - {expr: *firing, eval_time: 16m, exp_samples: [{labels: '{alertname="PaxosLockNoStandby"}', value: 1}]}
+
   - name: a holder is killed
     interval: 1m
     input_series:

@@ -116,6 +116,25 @@ groups:
 
   - name: paxos-locks
     rules:
+      # A lock that no host requests has no metrics, so the second part remembers it for a day.
+      - alert: PaxosLockNoHolder
+        expr: min by (group, lock) (paxos_lock_held) == 0
+          or (max by (group, lock) (max_over_time(paxos_lock_standbys[1d])) > 0
+              unless on (group, lock) paxos_lock_held)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Lock {{ $labels.lock }} of group {{ $labels.group }} has no running holder"
+          action: Run paxosctl locks {{ $labels.group }}
+
+      - alert: PaxosLockNoStandby
+        expr: max by (group, lock) (paxos_lock_standbys) == 0 and min by (group, lock) (paxos_lock_held) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "No other host can take over lock {{ $labels.lock }} of group {{ $labels.group }}"
+          action: Run paxosctl locks {{ $labels.group }}
+
       - alert: PaxosLockHolderKilled
         expr: increase(paxos_lock_fenced_total[10m]) > 0
         labels: {severity: warning}

@@ -21,6 +21,7 @@
 #include "cli/output.h"
 #include "lock/table.h"
 #include "status/prometheus.h"
+#include "status/services.h"
 #include "tap.h"
 
 #define NOON_NS 1796040000123456789ull	/* 2026-11-30 12:00:00.123456789 UTC */
@@ -92,6 +93,15 @@ int lock_table_peek(const char *group, struct lock_table *table)
 		.entry = { { .flags = PAXOS_LOCK_FIRST | PAXOS_LOCK_CHALLENGED } },
 	};
 	return locks_detached ? -ENXIO : 0;
+}
+
+void services_read(const char *group, struct lock_queue *queue)
+{
+	(void)group;
+	queue->head.count = 1;
+	queue->row[0].entry = (struct paxos_lock_entry) {
+		.name = "www~standby", .token = 1, .node = 2, .flags = PAXOS_LOCK_NOTE,
+	};
 }
 
 int ipc_events_join(struct ipc *ipc)

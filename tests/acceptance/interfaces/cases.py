@@ -571,6 +571,7 @@ STORY = [
     (1, "lock kv 'a b' -c true", 1, "invalid lock name"),
     (1, "lock -j kv a -- /tmp/missing", 127, "cannot run /tmp/missing"),
     (1, "lock kv a --grace 1 --kill-rest --movable --check true --check-holder true "
+     "--stop-timeout 9 "
      "--check-interval 5 --check-timeout 60 --check-start 5 --check-failures 3 --check-passes 1 "
      "-c 'sleep 600 & echo ran'", 0, Text("ran\n")),
     (1, "lock kv a -e --timeout 0 -c 'echo ran'", 0, Text("ran\n")),

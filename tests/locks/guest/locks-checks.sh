@@ -404,6 +404,21 @@ cron_job_runs_once() {
 	lead 2 && in_cgroup a cron_job 1 && cut_off 1 && sleep 25 && in_cgroup b cron_job 2 && is 1 cat ran
 }
 
+exports() { # node held standbys
+	px "$1" stats kv --prometheus | grep '^paxos_lock_.*lock="x"' >metrics
+	is "$2 $3" awk '{ printf "%s%s", (NR > 1 ? " " : ""), $2 }' metrics
+}
+
+metrics_name_the_lock() {
+	services 2 --movable && exports 1 1 1 && exports 3 1 1 && standby 2 on && eventually exports 3 1 0 &&
+		standby 1 on --force && eventually exports 3 0 0
+}
+
+metrics_show_a_stuck_holder() {
+	services 2 --movable && block_process "$(recorded a pid)" && kill_keeper a &&
+		eventually exports 1 0 1 && waits b
+}
+
 lists_details() {
 	services 2 --movable && sleep 10 &&
 		px 1 locks kv | grep -E "^x +1 +[0-9]+ +held +1[0-9] s +$(recorded a pid)$" &&
@@ -481,6 +496,8 @@ scenario "standby warns if the group needs the host" standby_without_a_tie_break
 scenario "standby applies to other users, whatever the umask" standby_ignores_the_umask
 scenario "a brief list fails without a quorum" stale_probe
 scenario "--min-hold outlasts the failure of the host" cron_job_runs_once
+scenario "the metrics show a lock without a standby or a holder" metrics_name_the_lock
+scenario "a killed holder that cannot exit does not count" metrics_show_a_stuck_holder
 scenario "the list has ages and local pids" lists_details
 scenario "a host that was away across a trim can move a lock" notes_survive_a_trim
 end_locks

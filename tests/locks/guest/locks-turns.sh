@@ -39,6 +39,14 @@ takes_over_quickly() { # milliseconds, leader; the holder is on node 1
 		note "the take-over took $took ms" && holds "$took < $1"
 }
 
+# Node 1 still sends, as behind a firewall for incoming traffic.
+deaf_holder() { # leader
+	local cut status=0
+	lead "$1" && pair 1 && block 2 1 && block 3 1 && cut=$(now_ms) && follows b a &&
+		holds "$(recorded b first) - $cut < 8000" || status=1
+	unblock 2 1 && unblock 3 1 && return $status
+}
+
 survives_elections() {
 	local leader
 	pair 1 || return
@@ -57,6 +65,8 @@ timing="--heartbeat 50 --election 300" begin_locks "a fast profile"
 lock_options="--lease 2.5 --margin 0.25"
 scenario "a lost holder is replaced within 4.3 s" takes_over_quickly 4300 3
 scenario "also if it was the leader" takes_over_quickly 4300 1
+scenario "a holder that receives nothing is replaced within 8 s" deaf_holder 3
+scenario "also if it was the leader" deaf_holder 1
 
 timing="--heartbeat 20 --election 100" begin_locks "the fastest profile"
 lock_options="--lease 0.5 --margin 0.1"

@@ -168,7 +168,7 @@ static void look(const struct host *host, struct paxos_view *status, struct lock
 	for (i = 0; i < status->peers; i++) {
 		const struct paxos_peer_view *peer = &status->peer[i];
 
-		if (!peer->node || !peer->member || !peer->up ||
+		if (!peer->node || !peer->member || !peer->up || peer->one_way ||
 		    peer->health == PAXOS_HEALTH_FORGOTTEN)
 			continue;
 		view->up[view->up_count++] = peer->node;

@@ -21,6 +21,7 @@
 #include "../cli/node.h"
 #include "../log/upgrade.h"
 #include "prometheus.h"
+#include "services.h"
 #include "../cli/text.h"
 #include "verdict.h"
 
@@ -366,6 +367,15 @@ static void print_lock_requests(const struct metric *metric, const struct observ
 	sample(metric, group, count[metric->which]);
 }
 
+enum service_figure { SERVICE_HELD, SERVICE_STANDBYS };
+
+static void print_services(const struct metric *metric, const struct observed *group)
+{
+	for (struct service service = { 0 }; service_next(&group->queue, &service);)
+		labelled(metric, group, "lock", service.label,
+			 metric->which == SERVICE_HELD ? service.held : service.standbys);
+}
+
 #define LOCK_COUNTER(name) offsetof(struct paxos_lock_counters, name)
 
 static void print_lock_counter(const struct metric *metric, const struct observed *group)
@@ -517,6 +527,10 @@ static const struct metric metrics[] = {
 	{ "paxos_lock_challenged", "gauge",
 	  "Requests that will be evicted unless their node answers.",
 	  print_lock_requests, LOCK_CHALLENGED },
+	{ "paxos_lock_held", "gauge", "1 if a movable lock has a holder that seems to run.",
+	  print_services, SERVICE_HELD },
+	{ "paxos_lock_standbys", "gauge", "Requests of other hosts that wait for a movable lock.",
+	  print_services, SERVICE_STANDBYS },
 	{ "paxos_lock_grants_total", "counter", "Locks granted to this node.",
 	  print_lock_counter, LOCK_COUNTER(grants) },
 	{ "paxos_lock_fenced_total", "counter", "Holders that this node has killed.",

@@ -3,6 +3,7 @@
 #define PAXOSCTL_PROMETHEUS_H
 
 #include "../../lib/ipc.h"
+#include "../lock/queue.h"
 #include "../lock/table.h"
 #include "verdict.h"
 
@@ -13,6 +14,7 @@ struct observed {
 	struct verdict verdict;
 	bool attached;			/* it is a lock group, and @locks is valid */
 	struct lock_table locks;
+	struct lock_queue queue;	/* with notes; empty if it cannot be read */
 };
 
 void prometheus_print(const struct observed *groups, unsigned int count);

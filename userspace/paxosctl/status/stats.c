@@ -18,6 +18,7 @@
 #include "histogram.h"
 #include "../cli/output.h"
 #include "prometheus.h"
+#include "services.h"
 
 /* Figures that belong together, and their names. */
 static const struct figures {
@@ -124,6 +125,9 @@ static int observe(struct ipc *ipc, const struct ipc_stats *stats, unsigned int 
 		groups[found].stats = stats[i];
 		groups[found].attached = !error && groups[found].status.locks &&
 					 !lock_table_peek(stats[i].group, &groups[found].locks);
+		groups[found].queue.head.count = 0;
+		if (groups[found].attached)
+			services_read(stats[i].group, &groups[found].queue);
 		if (!error)
 			verdict_of(&groups[found].status, &groups[found].verdict);
 		found += !error;
