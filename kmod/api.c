@@ -224,7 +224,6 @@ int paxos_group_members(struct paxos_group *group,
 				.voter = peer->voter,
 				.up = peer->up,
 				.health = peer->health,
-				.one_way = peer->one_way,
 			};
 	}
 	spin_unlock(&group->published.lock);

@@ -92,13 +92,11 @@ struct paxos_status {
  * @voter: it votes; otherwise it is a learner
  * @up: it was heard from within about an election timeout, or is this node
  * @health: enum paxos_health
- * @one_way: it reports that it receives nothing from this node
  */
 struct paxos_member_status {
 	u16 node;
 	bool voter, up;
 	u8 health;
-	bool one_way;
 };
 
 /**

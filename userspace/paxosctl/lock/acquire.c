@@ -27,9 +27,9 @@ static int table_full(const struct lock_request *request)
 
 static int table_halted(const struct lock_request *request, int device)
 {
-	struct lock_table table;
+	struct lock_queue queue;
 
-	return lock_table_refresh(request->group, device, &table) ?:
+	return lock_queue_refresh(request->group, device, &queue) ?:
 	       fail(EXIT_UNHEALTHY, "the lock table of group %s has halted", request->group);
 }
 
@@ -93,19 +93,19 @@ static int conclude(const struct lock_request *request, int device,
 static int await_answer(const struct lock_request *request, int device, uint64_t *token)
 {
 	uint64_t began_us = now_us();
-	struct lock_table table;
+	struct lock_queue queue;
 
 	for (;;) {
-		int code = lock_table_refresh(request->group, device, &table);
+		int code = lock_queue_refresh(request->group, device, &queue);
 		struct paxos_lock_status status = lock_read_status(device);
-		uint64_t limit_ms = settings.timeout_ms ?: (int)table.head.lease_min_ms;
+		uint64_t limit_ms = settings.timeout_ms ?: (int)queue.head.lease_min_ms;
 		uint64_t end_us = began_us + limit_ms * 1000;
 
 		if (code)
 			return code;
 		if (!is_waiting(&status))
 			return conclude(request, device, &status, token);
-		if (request->wait_ms && table.head.health != PAXOS_LOCK_CURRENT)
+		if (request->wait_ms && queue.head.health != PAXOS_LOCK_CURRENT)
 			return no_quorum(request);
 		if (status.state == PAXOS_LOCK_QUEUED)
 			return conflict(request);
@@ -208,20 +208,14 @@ int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 	return code;
 }
 
-static bool lists(const struct lock_table *table, uint64_t token)
-{
-	for (unsigned int i = 0; i < table->head.count; i++)
-		if (table->entry[i].token == token)
-			return true;
-	return false;
-}
-
-void lock_await_release(int device, uint64_t token)
+void lock_await_release(int device, const char *name, uint64_t token)
 {
 	uint64_t end_us = now_us() + RELEASE_WAIT_US;
-	struct lock_table table;
+	const struct paxos_lock_detail *holder;
+	struct lock_queue queue;
 
-	while (!lock_table_read(device, &table) && table.head.health == PAXOS_LOCK_CURRENT &&
-	       lists(&table, token) && now_us() < end_us)
+	while (!lock_queue_read(device, &queue) && queue.head.health == PAXOS_LOCK_CURRENT &&
+	       (holder = lock_queue_find(&queue, name, 0, 0)) && holder->entry.token == token &&
+	       now_us() < end_us)
 		process_poll(&(struct pollfd) { device, POLLIN, 0 }, 1, end_us);
 }

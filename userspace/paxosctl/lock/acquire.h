@@ -12,6 +12,6 @@
 int lock_acquire(struct lock_attempt *attempt, uint64_t *token);
 
 /* Waits briefly until the request with @token has left this node's table. */
-void lock_await_release(int device, uint64_t token);
+void lock_await_release(int device, const char *name, uint64_t token);
 
 #endif

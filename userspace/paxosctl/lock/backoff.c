@@ -70,6 +70,5 @@ uint64_t backoff_until_us(const struct lock_request *request)
 		close(fd);
 	if (history.failures < 2)
 		return 0;
-	return history.last_us + (1000000ull << (history.failures > DOUBLINGS_MAX ?
-						 DOUBLINGS_MAX : history.failures - 1));
+	return history.last_us + (1000000ull << MIN(history.failures - 1, DOUBLINGS_MAX));
 }

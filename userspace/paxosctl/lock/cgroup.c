@@ -106,12 +106,8 @@ static int open_own(char path[PATH_MAX])
 bool cgroup_has_processes(int fd)
 {
 	int procs = openat(fd, "cgroup.procs", O_RDONLY | O_CLOEXEC);
-	bool found;
-	char byte;
+	bool found = procs >= 0 && read(procs, &(char) { 0 }, 1) > 0;
 
-	if (procs < 0)
-		return false;
-	found = read(procs, &byte, 1) > 0;
 	close(procs);
 	return found;
 }
@@ -253,8 +249,7 @@ int cgroup_move_to(int fd)
 	int procs = openat(fd, "cgroup.procs", O_WRONLY | O_CLOEXEC);
 	int error = procs < 0 || write(procs, "0", 1) < 0 ? errno : 0;
 
-	if (procs >= 0)
-		close(procs);
+	close(procs);
 	return error;
 }
 
@@ -268,8 +263,7 @@ int lock_cgroup_enter(const struct lock_cgroup *cgroup, int fd)
 void lock_cgroup_remove(struct lock_cgroup *cgroup)
 {
 	remove_tree(cgroup->parent, cgroup->name, 0);
-	if (cgroup->command >= 0)
-		close(cgroup->command);
+	close(cgroup->command);
 	close(cgroup->fd);
 	close(cgroup->parent);
 }

@@ -391,11 +391,10 @@ static int spawn(struct keeper *keeper)
 static int start_in_cgroup(struct keeper *keeper)
 {
 	const struct lock_request *request = keeper->request;
-	struct lock_table table;
 	int error, code = EXIT_DONE;
 
 	if (request->movable || request->grace_ms)
-		code = lock_table_open(request->group, &keeper->device, &table);
+		code = lock_table_open(request->group, &keeper->device, &keeper->queue);
 	if (code)
 		return code;
 	code = floating_prepare(&keeper->fitness.floating, &request->addresses, request->group);

@@ -231,13 +231,13 @@ static int locks_run(const struct args *args)
 {
 	const char *name = args->count > 1 ? args->word[1] : NULL;
 	int device, code = args_words(args, 1, 2);
-	struct lock_table table;
+	struct lock_queue queue;
 	struct listing listing;
 
 	if (!code && name)
 		code = lock_check_name(args, name);
 	if (!code)
-		code = lock_table_open(args->word[0], &device, &table);
+		code = lock_table_open(args->word[0], &device, &queue);
 	if (code)
 		return code;
 	code = read_listing(args->word[0], name, device, &listing);

@@ -64,10 +64,8 @@ static int become_command(struct lock_attempt *attempt)
 	attempt->hold = -1;
 	code = keeper_start(attempt) ?: execute(attempt);
 	/* With -F this process lives on, and may queue again. */
-	if (attempt->hold >= 0)
-		close(attempt->hold);
-	if (attempt->keeper >= 0)
-		close(attempt->keeper);
+	close(attempt->hold);
+	close(attempt->keeper);
 	return code;
 }
 
@@ -131,7 +129,7 @@ static int finish(struct lock_attempt *attempt, int code)
 	lingers = !fenced && status.token && !report->requeue &&
 		  (leaves_processes(attempt) || (request->min_hold_ms && !report->stopped));
 	if (!lingers && cgroup_await_empty(attempt->cgroup.fd, EXIT_WAIT_MS) && status.token)
-		lock_await_release(attempt->device, status.token);
+		lock_await_release(attempt->device, request->name, status.token);
 	lock_cgroup_remove(&attempt->cgroup);
 	return code;
 }
@@ -174,7 +172,7 @@ static int run_wrapped(struct lock_attempt *attempt)
 static int run_attempts(const struct lock_request *request, int device, struct lock_report *report)
 {
 	struct lock_attempt attempt = { .request = request, .report = report, .device = device };
-	struct lock_table table;
+	struct lock_queue queue;
 	int code;
 
 	do {
@@ -183,19 +181,17 @@ static int run_attempts(const struct lock_request *request, int device, struct l
 		       request->no_fork ? run_in_place(&attempt) : run_wrapped(&attempt);
 		close(attempt.device);
 	} while (report->requeue &&
-		 !(code = lock_table_open(request->group, &attempt.device, &table)));
+		 !(code = lock_table_open(request->group, &attempt.device, &queue)));
 	return code;
 }
 
-static int prepare(struct lock_request *request, int device, const struct paxos_lock_table *head)
+static int prepare(struct lock_request *request, const struct lock_queue *queue)
 {
-	struct lock_queue queue;
-
-	if (request->grace_ms && !lock_queue_read(device, &queue) && !queue.detailed)
+	if (request->grace_ms && !queue->detailed)
 		return fail(EXIT_REFUSED, "--grace needs a newer paxos_lock module");
-	text_uuid(head->cluster, request->cluster);
-	request->node = head->node;
-	return lock_choose_lease(request, head->lease_min_ms) ?:
+	text_uuid(queue->head.cluster, request->cluster);
+	request->node = queue->head.node;
+	return lock_choose_lease(request, queue->head.lease_min_ms) ?:
 	       lock_context_prepare(&request->context);
 }
 
@@ -203,18 +199,18 @@ static int lock_run(const struct args *args)
 {
 	struct lock_request request;
 	struct lock_report *report;
-	struct lock_table table;
+	struct lock_queue queue;
 	int device, code;
 
 	process_fill_streams(O_CLOEXEC);
 	code = lock_parse(args, &request) ?: lock_find_program(&request) ?:
-	       lock_table_open(request.group, &device, &table);
+	       lock_table_open(request.group, &device, &queue);
 	if (code)
 		return code;
 	report = mmap(NULL, sizeof(*report), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
 		      -1, 0);
 	must(report == MAP_FAILED ? NULL : report);
-	code = prepare(&request, device, &table.head);
+	code = prepare(&request, &queue);
 	if (code)
 		close(device);
 	else

@@ -147,17 +147,16 @@ static void print_outcome(const struct move *move)
 
 static int move_run(const struct args *args)
 {
-	struct lock_table table;
 	struct move move = { 0 };
 	int code = args_words(args, 3, 3) ?: lock_check_name(args, args->word[1]) ?:
 		   args_node(args, 2, &move.to) ?:
-		   lock_table_open(args->word[0], &move.device, &table);
+		   lock_table_open(args->word[0], &move.device, &move.queue);
 
 	if (code)
 		return code;
 	move.group = args->word[0];
 	move.name = args->word[1];
-	code = lock_queue_refresh(move.group, move.device, &move.queue) ?: plan(&move);
+	code = plan(&move);
 	if (!code && move.from != move.to)
 		code = carry_out(&move);
 	if (!code)

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
-#include "queue.h"
+#include "../cli/output.h"
 #include "table.h"
 
 static int read_without_details(int device, struct lock_queue *queue)
@@ -39,7 +39,13 @@ int lock_queue_refresh(const char *group, int device, struct lock_queue *queue)
 {
 	int error = lock_queue_read(device, queue);
 
-	return lock_table_judge(group, error, &queue->head);
+	if (error)
+		return fail(EXIT_REFUSED, "cannot read the lock table of group %s: %s", group,
+			    strerror(-error));
+	if (lock_health_halted(queue->head.health))
+		return fail(EXIT_UNHEALTHY, "the lock table of group %s has halted: %s", group,
+			    lock_health_text(queue->head.health));
+	return EXIT_DONE;
 }
 
 bool lock_row_requests(const struct paxos_lock_detail *row, const char *name)

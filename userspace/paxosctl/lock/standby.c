@@ -140,6 +140,7 @@ static int change(const char *group, int device, const struct marker *marker, bo
 /* A group that is configured need not be running.  *@device is then -1. */
 static int open_group(const char *group, int *device)
 {
+	struct lock_queue queue;
 	struct lock_table table;
 	char path[PATH_MAX];
 
@@ -147,7 +148,7 @@ static int open_group(const char *group, int *device)
 	*device = -1;
 	if (!strchr(group, '/') && !access(path, F_OK) && lock_table_peek(group, &table))
 		return EXIT_DONE;
-	return lock_table_open(group, device, &table);
+	return lock_table_open(group, device, &queue);
 }
 
 static int standby_run(const struct args *args)
@@ -167,8 +168,7 @@ static int standby_run(const struct args *args)
 	on = state ? !strcmp(state, "on") : was_on;
 	if (state)
 		code = change(args->word[0], device, &marker, on);
-	if (device >= 0)
-		close(device);
+	close(device);
 	if (code)
 		return code;
 	if (settings.json)

@@ -56,10 +56,8 @@ int stop_open_events(const struct stop *stop)
 
 bool stop_watch(const struct stop *stop, int events, struct pollfd fds[STOP_FDS])
 {
-	char byte;
-
 	/* Reading the file rearms poll(). */
-	(void)!pread(events, &byte, 1, 0);
+	(void)!pread(events, &(char) { 0 }, 1, 0);
 	fds[0] = (struct pollfd) { cgroup_await_empty(stop->cgroup, 0) ? -1 : events, POLLPRI, 0 };
 	fds[1] = (struct pollfd) { process_has_exited(stop->pidfd) ? -1 : stop->pidfd, POLLIN, 0 };
 	fds[2] = (struct pollfd) { signal_lineage(stop, 0) ? stop->device : -1, POLLRDHUP, 0 };

@@ -122,30 +122,14 @@ static int explain(const char *group, int error)
 		    strerror(-error));
 }
 
-int lock_table_judge(const char *group, int error, const struct paxos_lock_table *head)
-{
-	if (error)
-		return fail(EXIT_REFUSED, "cannot read the lock table of group %s: %s", group,
-			    strerror(-error));
-	if (lock_health_halted(head->health))
-		return fail(EXIT_UNHEALTHY, "the lock table of group %s has halted: %s", group,
-			    lock_health_text(head->health));
-	return EXIT_DONE;
-}
-
-int lock_table_refresh(const char *group, int device, struct lock_table *table)
-{
-	return lock_table_judge(group, lock_table_read(device, table), &table->head);
-}
-
-int lock_table_open(const char *group, int *device, struct lock_table *table)
+int lock_table_open(const char *group, int *device, struct lock_queue *queue)
 {
 	int code;
 
 	*device = lock_device_call(PAXOS_LOCK_SELECT, group);
 	if (*device < 0)
 		return explain(group, *device);
-	code = lock_table_refresh(group, *device, table);
+	code = lock_queue_refresh(group, *device, queue);
 	if (code)
 		close(*device);
 	return code;

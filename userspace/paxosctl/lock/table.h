@@ -2,9 +2,7 @@
 #ifndef PAXOSCTL_LOCK_TABLE_H
 #define PAXOSCTL_LOCK_TABLE_H
 
-#include <stdbool.h>
-
-#include <linux/paxos_lock.h>
+#include "queue.h"
 
 /* This node's copy of a group's lock table. */
 struct lock_table {
@@ -25,11 +23,7 @@ int lock_table_peek(const char *group, struct lock_table *table);
 /* Fails if this kernel is too old for locks. */
 int lock_check_kernel(void);
 /* Binds *@device to @group and reads its table, which must not have halted. */
-int lock_table_open(const char *group, int *device, struct lock_table *table);
-/* Fails if reading a table returned @error, or if its @head shows that it has halted. */
-int lock_table_judge(const char *group, int error, const struct paxos_lock_table *head);
-/* Reads the table again, and fails if it has halted. */
-int lock_table_refresh(const char *group, int device, struct lock_table *table);
+int lock_table_open(const char *group, int *device, struct lock_queue *queue);
 
 static inline bool lock_health_halted(unsigned int health)
 {
