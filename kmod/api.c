@@ -231,6 +231,31 @@ int paxos_group_members(struct paxos_group *group,
 }
 
 /**
+ * paxos_group_reaches - check that messages pass in both directions between this node and another
+ * @group: the group
+ * @node: a member's id
+ *
+ * A member behind a firewall for incoming traffic is up, but receives nothing.  Like health, this
+ * is an estimate.
+ *
+ * Context: process, with interrupts and softirqs enabled; does not sleep.
+ * Return: true if @node is up, and does not report that it receives nothing from this node.
+ */
+bool paxos_group_reaches(struct paxos_group *group, u16 node)
+{
+	const struct paxos_view *view = &group->published.view;
+	bool reaches = false;
+	u32 i;
+
+	spin_lock(&group->published.lock);
+	for (i = 0; group->published.phase == PAXOS_PHASE_RUNNING && i < view->peers; i++)
+		if (node && view->peer[i].node == node)
+			reaches = view->peer[i].up && !view->peer[i].one_way;
+	spin_unlock(&group->published.lock);
+	return reaches;
+}
+
+/**
  * paxos_group_permits - check the current task's permission to use a group
  * @group: the group
  * @net: the namespace that paxos_group_get() found it in; the caller holds a reference

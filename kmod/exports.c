@@ -20,6 +20,7 @@ EXPORT_SYMBOL_GPL(paxos_group_pin);
 EXPORT_SYMBOL_GPL(paxos_group_unpin);
 EXPORT_SYMBOL_GPL(paxos_group_status);
 EXPORT_SYMBOL_GPL(paxos_group_members);
+EXPORT_SYMBOL_GPL(paxos_group_reaches);
 EXPORT_SYMBOL_GPL(paxos_group_permits);
 EXPORT_SYMBOL_GPL(paxos_group_identity);
 EXPORT_SYMBOL_GPL(paxos_propose_async);

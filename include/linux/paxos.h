@@ -156,6 +156,7 @@ void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user);
 int paxos_group_status(struct paxos_group *group, struct paxos_status *status);
 int paxos_group_members(struct paxos_group *group,
 			struct paxos_member_status members[PAXOS_NODES_MAX]);
+bool paxos_group_reaches(struct paxos_group *group, u16 node);
 bool paxos_group_permits(struct paxos_group *group, struct net *net);
 int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *identity);
 int paxos_propose(struct paxos_group *group, const void *value, size_t length,

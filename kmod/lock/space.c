@@ -178,7 +178,7 @@ static void read_group_view(struct lock_space *space, struct paxos_status *statu
 	}
 	for (i = 0; i < count; i++) {
 		/* A node that is deaf or has lost durable state is heard, but releases nothing. */
-		if (!members[i].up || members[i].one_way ||
+		if (!paxos_group_reaches(space->group, members[i].node) ||
 		    members[i].health == PAXOS_HEALTH_FORGOTTEN)
 			continue;
 		view->up[view->up_count++] = members[i].node;

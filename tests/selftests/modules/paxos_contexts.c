@@ -106,6 +106,11 @@ static int call_members(const struct context *context)
 	return min(paxos_group_members(group, members), 0);
 }
 
+static int call_reaches(const struct context *context)
+{
+	return paxos_group_reaches(group, 0) ? -EINVAL : 0;
+}
+
 static int call_identity(const struct context *context)
 {
 	struct paxos_log_identity identity;
@@ -232,6 +237,7 @@ static const struct {
 	{ ATOMIC, call_submit },
 	{ PROCESS, call_status },
 	{ PROCESS, call_members },
+	{ PROCESS, call_reaches },
 	{ PROCESS, call_identity },
 	{ PROCESS, call_permits },
 	{ PROCESS, call_learn_start },
