@@ -188,6 +188,8 @@ static void fire(struct lock_fence *fence)
 		return;
 	list_add_rcu(&fence->fired_node, &fences.fired);
 	lock_lineage_condemn(&fence->lineage);
+	/* Even if nothing is left to kill: the device's owner need not be one of the holders. */
+	lock_netdev_delete(&fence->netdev);
 }
 
 /*
@@ -206,10 +208,8 @@ static bool check_fence(struct lock_fence *fence, u64 now)
 		set_bit(FENCE_EMPTIED, &fence->flags);
 		return false;
 	}
-	if (!test_and_set_bit(FENCE_KILLED, &fence->flags)) {
+	if (!test_and_set_bit(FENCE_KILLED, &fence->flags))
 		atomic64_inc(&fence->counters->fenced);
-		lock_netdev_delete(&fence->netdev);
-	}
 	if (now >= fence->deadline_ms + fence->margin_ms &&
 	    !test_bit(FENCE_EMPTIED, &fence->flags) &&
 	    !test_and_set_bit(FENCE_OVERDUE, &fence->flags)) {

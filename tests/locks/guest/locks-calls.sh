@@ -27,6 +27,8 @@ on_nodes() {
 
 still_works() { is ok at 1 lockcalls attach && lock 1 -w "$patience" kv x -- true; }
 
+device_is_deleted() { modprobe tun && raw 1 lockcalls netdev; }
+
 fuzzing() { on_nodes 1 lockcalls fuzz "${seed:-1}" $((rounds / 4)) && still_works; }
 
 # Without a delay, one CPU would complete the grant before the process runs again.
@@ -56,6 +58,7 @@ restart_without_quorum() { is ok at 1 lockcalls attach && stop_node 1 && start_n
 
 begin_locks "ioctls"
 quick_scenario "invalid arguments fail with the documented errors" raw 1 lockcalls arguments
+quick_scenario "a fence deletes its tun device even if nothing is left to kill" device_is_deleted
 quick_scenario "random calls do no harm" fuzzing
 quick_scenario "a close races with the grant" close_races_grant 2
 scenario "the same on three nodes at once" close_races_grant "1 2 3"

@@ -10,14 +10,18 @@
  *		net=FILE			in this network namespace, likewise
  *	lockcalls get NAME			print the table's health, count, tokens or a counter
  *	lockcalls arguments			invalid calls fail with the documented errors
+ *	lockcalls netdev			a fence deletes its supervisor's tun device
  *	lockcalls fuzz SEED ROUNDS		random calls fail only with documented errors
  */
 #include <grp.h>
+#include <net/if.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+
+#include <linux/if_tun.h>
 
 #include "lockdev.h"
 
@@ -282,6 +286,43 @@ static int check_arguments(int cgroup)
 	return !!failures;
 }
 
+static unsigned int add_tun(const char *name)
+{
+	struct ifreq request = { .ifr_flags = IFF_TUN };
+
+	strcpy(request.ifr_name, name);
+	must(ioctl(must(open("/dev/net/tun", O_RDWR), "tun"), TUNSETIFF, &request), name);
+	return if_nametoindex(name);
+}
+
+/* This process leaves the cgroup, as a supervisor does, so the fence finds nothing to kill. */
+static int check_netdev(int cgroup)
+{
+	unsigned int own = add_tun("own"), other = add_tun("other"), ms = 1;
+	unsigned int loopback = if_nametoindex("lo");
+	int device = lockdev_select();
+	struct paxos_lock_acquire request = lockdev_request(device, cgroup, "netdev");
+
+	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "acquire");
+	expect(PAXOS_LOCK_HELD, lockdev_outcome(device).state, "outcome");
+	must(seteuid(65534), "seteuid");
+	expect(-EPERM, lockdev_call(device, PAXOS_LOCK_NETDEV, &other), "without CAP_NET_ADMIN");
+	must(seteuid(0), "seteuid");
+	expect(-ENODEV, lockdev_call(device, PAXOS_LOCK_NETDEV, &loopback), "another kind");
+	expect(-ENODEV, lockdev_call(device, PAXOS_LOCK_NETDEV, &(int) { -1 }), "no device");
+	expect(0, lockdev_call(device, PAXOS_LOCK_NETDEV, &own), "tun device");
+	expect(-EALREADY, lockdev_call(device, PAXOS_LOCK_NETDEV, &other), "second device");
+	must(write(must(open("cgroup.procs", O_WRONLY), "cgroup.procs"), "0", 1), "move");
+	must(lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed");
+	for (int tries = 0; if_nametoindex("own") && tries < 1000; tries++)
+		usleep(10000);
+	expect(0, if_nametoindex("own"), "index of the lock's device");
+	expect(other, if_nametoindex("other"), "index of another device");
+	expect(PAXOS_LOCK_UNFED, lockdev_status(device).flags, "flags");
+	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed after the deadline");
+	return !!failures;
+}
+
 /* Fuzzing */
 
 static bool is_documented(int result)
@@ -388,12 +429,14 @@ int main(int argc, char **argv)
 		return puts(result_name(acquire_here(argv[2] ?: ""))) < 0;
 	if (!strcmp(mode, "get") && argc == 3)
 		return print_field(argv[2]);
-	if (!strcmp(mode, "arguments")) {
+	if (!strcmp(mode, "arguments") || !strcmp(mode, "netdev")) {
 		pid_t child = lockdev_fork(&cgroup);
 
-		return child ? lockdev_wait(child) : check_arguments(cgroup);
+		if (child)
+			return lockdev_wait(child);
+		return strcmp(mode, "netdev") ? check_arguments(cgroup) : check_netdev(cgroup);
 	}
 	if (!strcmp(mode, "fuzz") && argc == 4)
 		return fuzz(atoi(argv[2]), atoi(argv[3]));
-	errx(2, "usage: lockcalls attach|detach|select|acquire|get|arguments|fuzz ...");
+	errx(2, "usage: lockcalls attach|detach|select|acquire|get|arguments|netdev|fuzz ...");
 }
