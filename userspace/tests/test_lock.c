@@ -96,6 +96,11 @@ static int parse(const struct args *args)
 	       lock_choose_lease(&request, 3000);
 }
 
+static int parse_fast(const struct args *args)
+{
+	return lock_parse(args, &request) ?: lock_choose_lease(&request, 500);
+}
+
 static int acquire(const struct args *args)
 {
 	struct lock_attempt attempt = {
@@ -106,6 +111,7 @@ static int acquire(const struct args *args)
 }
 
 static const struct command parser = { "lock", parse, .arguments = "", .options = lock_options };
+static const struct command fast = { "lock", parse_fast, .arguments = "", .options = lock_options };
 static const struct command locker = { "lock", acquire, .arguments = "", .options = lock_options };
 
 /* An empty @text means that nothing may be printed. */
@@ -149,6 +155,13 @@ static void test_options(void)
 	request.lease_ms = 0;
 	tap_ok(!lock_choose_lease(&request, 9000) && request.lease_ms == 9000,
 	       "the default lease grows with the election timeout");
+	tap_ok(gives(&parser, "g a -n --min-hold 30 -- sh", 0, "") && request.lease_ms == 24000,
+	       "the default lease of a cron job covers its --min-hold");
+	tap_ok(gives(&parser, "g a --min-hold 30 -- sh", 0, "") && request.lease_ms == 5000,
+	       "--min-hold does not slow the take-over from a request that waits");
+	tap_ok(gives(&fast, "g a --lease 0.5 -- sh", 0, "") &&
+	       gives(&fast, "g a --grace 2 --lease 2.5 -- sh", 2, "the minimum is 4.5 s"),
+	       "--grace leaves time for the renewals of a fast group");
 }
 
 static void test_bad_lines(void)
@@ -231,6 +244,7 @@ static void test_waiting(void)
 	      "g a -w .01 -- sh", 4, "no quorum", "a stale table does not prove a conflict");
 	fails((struct fake) { .state = PAXOS_LOCK_PENDING }, "g a -n -- sh", 4, "no quorum",
 	      "-n gives up on a group that does not answer");
+	tap_ok(now_us() - request.began_us >= 2500000, "but not sooner in a fast group");
 	fails((struct fake) { .state = PAXOS_LOCK_FULL }, "g a -- sh", 2, "is full", "a full table");
 	fails((struct fake) { .refuse = ENOSPC }, "g a -- sh", 2, "is full", "a full node");
 	fails((struct fake) { .refuse = EPERM }, "g a --reset -- sh", 2, "CAP_SYS_BOOT",
@@ -258,7 +272,7 @@ static void test_listing(void)
 	kernel.health = PAXOS_LOCK_STALE;
 	tap_ok(gives(&locks_command, "g", 0, "may be stale") &&
 	       gives(&locks_command, "g -j", 0, "\"stale\":true"), "a stale list says so");
-	tap_ok(gives(&locks_command, "g -b", 4, "holders are unknown"), "-b fails if it is stale");
+	tap_ok(gives(&locks_command, "g -b", 0, "a 2 4\nb 1 3\n"), "-b still lists the holders");
 	kernel.health = PAXOS_LOCK_FOREIGN;
 	tap_ok(gives(&locks_command, "g", 4, "has halted"), "a halted table is an error");
 }

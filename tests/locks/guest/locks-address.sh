@@ -75,6 +75,19 @@ foreign_address_is_reported() {
 		at 2 ip address del 10.2.0.100/24 dev eth1 && lacks 'another program' cat a.log
 }
 
+# Job b's host has a second interface on the link, which answers its own probes.
+rival_is_reported() {
+	local status=0
+	ip link add w5 up master br1 type veth peer name eth2 netns n2 && at 2 ip link set eth2 up &&
+		floats && at 2 arping -D -c 1 -I eth1 10.2.0.100
+	signal TERM a && starts b && sleep 12 && lacks 'also answers' cat a.log b.log &&
+		at 3 ip address add 10.2.0.100/24 dev eth1 && sleep 16 &&
+		is 1 grep -c 'also answers for 10.2.0.100' b.log && grep -F "$(mac_of 3)" b.log && runs b ||
+		status=1
+	at 3 ip address del 10.2.0.100/24 dev eth1
+	ip link del w5 && return $status
+}
+
 duplicate_is_detected() {
 	floats && after_announcements && at 3 ip address add fd02::100/64 dev eth1 &&
 		sleep 2 && at 3 ip address show eth1 | grep dadfailed &&
@@ -123,6 +136,17 @@ port_is_dead() {
 		ip link set w1 nomaster && follows b a && served_by 2
 }
 
+# As a network manager does when it applies its settings again.
+bounce() { # host
+	at "$1" ip link set eth1 down && sleep 2 && repair_service_network
+}
+
+both_links_bounce() {
+	floats "--address 10.2.0.100/24 --address fd02::100/64" &&
+		bounce 2 && eventually has_requests 1 2 && runs a && bounce 1 && follows b a &&
+		served_by 2 && has_no_address 1
+}
+
 waits_for_its_link() {
 	lock_options="--address fd02::100/64"
 	at 1 ip link set eth1 down && launch 1 a &&
@@ -148,6 +172,7 @@ address_scenario "the command can bind to an IPv6 address at once" usable_at_onc
 address_scenario "solicitations for other addresses get no answer" others_are_not_answered
 address_scenario "another host's duplicate address detection fails" duplicate_is_detected
 address_scenario "a waiter warns if another program assigns the address" foreign_address_is_reported
+address_scenario "the holder warns if another host answers for the address" rival_is_reported
 address_scenario "the addresses vanish with a fenced holder" vanish_when_fenced
 address_scenario "flushed addresses return" restored_after ip address flush dev paxoslock0
 address_scenario "their device is brought up again" restored_after ip link set paxoslock0 down
@@ -164,6 +189,7 @@ address_scenario "they leave a host where their device was deleted" \
 address_scenario "they leave a host that begins to ignore ARP requests" arp_is_ignored
 address_scenario "with a check, they leave a host whose switch port is dead" port_is_dead
 address_scenario "they stay if the host's own address returns at once" own_address_returns
+address_scenario "they survive a restart of the waiter's link, and then of the holder's" both_links_bounce
 address_scenario "a host queues only once its link works" waits_for_its_link
 address_scenario "unusable addresses are refused" refusals
 ok "the second network is removed" remove_service_network

@@ -368,12 +368,12 @@ standby_and_back() {
 		standby 1 on && is_gone a && follows c a && exits a 75 &&
 		restart_node 1 && serve 1 a --movable && eventually shows '^x +1 +- +on standby' &&
 		is on standby 1 -b && standby 1 off && eventually has_requests 1 2 && sleep 2 && runs c &&
-		refuses 0 'no other host has taken lock x' eval 'standby 1 on && standby 3 on --force'
+		refuses 0 'no other host has taken lock x' eval 'standby 1 on && standby 3 on'
 }
 
-last_server_stays() {
-	services 2 --movable && standby 2 on && refuses 2 'no other host waits for lock x' standby 1 on &&
-		is off standby 1 -b && stays_held 2
+last_server_rests() {
+	services 2 --movable && standby 2 on && refuses 0 'so it runs nowhere' standby 1 on &&
+		is on standby 1 -b && exits a 75 && standby 2 off && follows b a
 }
 
 moves_after_standby() {
@@ -393,9 +393,12 @@ standby_ignores_the_umask() {
 	eventually shows '^x +1 +- +on standby' && waits a
 }
 
+# The probe of the guide.
+probe() { px "$1" status kv --check && px "$1" -b locks kv x | grep .; } # node
+
 stale_probe() {
-	launch 1 a && starts a && cut_off 1 && eventually is_gone a &&
-		refuses 4 'the holders are unknown' px 1 -b locks kv x
+	launch 1 a && starts a && probe 1 && probe 2 && cut_off 1 && cut_off 2 && eventually is_gone a &&
+		px 1 -b locks kv x >holders && is '' cat holders && ! probe 1 && ! probe 2
 }
 
 cron_job() { px "$1" lock -n -E 0 --min-hold 30 --kill-rest kv x -c "echo $1 >>$records/ran"; }
@@ -411,7 +414,7 @@ exports() { # node held standbys
 
 metrics_name_the_lock() {
 	services 2 --movable && exports 1 1 1 && exports 3 1 1 && standby 2 on && eventually exports 3 1 0 &&
-		standby 1 on --force && eventually exports 3 0 0
+		standby 1 on && eventually exports 3 0 0
 }
 
 metrics_show_a_stuck_holder() {
@@ -490,11 +493,11 @@ scenario "a move that fails after the holder began to stop says so" target_leave
 quick_scenario "an unprivileged move leaves the holder alone" move_needs_privilege
 scenario "a holder that is not movable ignores moves and standby" plain_holder_stays
 scenario "a host on standby hands over, and stays out until it is taken back" standby_and_back
-scenario "standby on the last server is refused" last_server_stays
+scenario "standby on the last server warns" last_server_rests
 scenario "a move works as soon as the standby is over" moves_after_standby
 scenario "standby warns if the group needs the host" standby_without_a_tie_breaker
 scenario "standby applies to other users, whatever the umask" standby_ignores_the_umask
-scenario "a brief list fails without a quorum" stale_probe
+scenario "without a quorum, the probe fails and a killed holder is not listed" stale_probe
 scenario "--min-hold outlasts the failure of the host" cron_job_runs_once
 scenario "the metrics show a lock without a standby or a holder" metrics_name_the_lock
 scenario "a killed holder that cannot exit does not count" metrics_show_a_stuck_holder

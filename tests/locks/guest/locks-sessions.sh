@@ -57,6 +57,14 @@ unit_ends_with_its_worker() { # command...
 		follows_promptly b a "$@"
 }
 
+# Without a keeper, nothing would stop such a worker.
+su_gets_a_warning() {
+	service a 1 User=root -F kv x -- su app -c 'witness run a' && starts a &&
+		grep -F 'add --kill-rest' a.log &&
+		service b 2 User=root -F --kill-rest kv x -- su app -c 'witness run b' &&
+		eventually has_requests 2 2 && lacks 'add --kill-rest' cat b.log
+}
+
 master_crashes() { inside sh -c "kill -KILL $(<master)"; }
 
 # The file of the guide, without the lines that name the group's unit and the daemon.
@@ -103,6 +111,7 @@ scenario "sudo under an unprivileged user's lock is stopped with a message" \
 scenario "a worker under su ends when its master crashes" \
 	with_services unit_ends_with_its_worker master_crashes
 scenario "and when its unit is stopped" with_services unit_ends_with_its_worker inside systemctl stop a
+scenario "su in a unit that cannot stop its workers gets a warning" with_services su_gets_a_warning
 scenario "the guide's drop-in locks a sandboxed unit" with_services drop_in_works simple ''
 scenario "also one of Type=notify" with_services drop_in_works notify ''
 scenario "also one of Type=forking" with_services drop_in_works forking '&'

@@ -98,8 +98,8 @@ static int await_answer(const struct lock_request *request, int device, uint64_t
 	for (;;) {
 		int code = lock_queue_refresh(request->group, device, &queue);
 		struct paxos_lock_status status = lock_read_status(device);
-		uint64_t limit_ms = settings.timeout_ms ?: (int)queue.head.lease_min_ms;
-		uint64_t end_us = began_us + limit_ms * 1000;
+		int election_ms = MAX(queue.head.lease_min_ms, LOCK_SHORT_LEASE_MS);
+		uint64_t end_us = began_us + (settings.timeout_ms ?: election_ms) * 1000ull;
 
 		if (code)
 			return code;

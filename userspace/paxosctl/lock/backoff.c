@@ -64,10 +64,8 @@ void backoff_record(const struct lock_request *request)
 uint64_t backoff_until_us(const struct lock_request *request)
 {
 	struct history history;
-	int fd = open_history(request, O_RDONLY, &history);
 
-	if (fd >= 0)
-		close(fd);
+	close(open_history(request, O_RDONLY, &history));
 	if (history.failures < 2)
 		return 0;
 	return history.last_us + (1000000ull << MIN(history.failures - 1, DOUBLINGS_MAX));

@@ -140,9 +140,8 @@ void cgroup_kill(int fd)
 {
 	int file = openat(fd, "cgroup.kill", O_WRONLY | O_CLOEXEC);
 
-	if (file < 0)
-		return;
-	(void)!write(file, "1", 1);
+	if (file >= 0)
+		(void)!write(file, "1", 1);
 	close(file);
 }
 

@@ -29,6 +29,7 @@
 #define SURVEY_EVERY_US 5000000	/* a changed sysctl causes no event */
 #define READD_US 1000000	/* a network manager may remove the host's address for so long */
 #define MESSAGES_PER_CALL 64	/* so that a flood does not starve the caller */
+#define ARP_BACKLOG 512		/* more than a socket buffer holds by default */
 
 static int check_addresses(const struct floating_list *list)
 {
@@ -205,6 +206,24 @@ static void warn_if_foreign(struct floating *floating, const struct ifaddrs *all
 	floating->foreign[i] = name;
 }
 
+/* Reads the replies to probes.  This host may answer its own on another interface. */
+static void warn_of_rivals(struct floating *floating, const struct ifaddrs *all)
+{
+	unsigned char mac[ETH_ALEN];
+	union address ip;
+
+	for (int n = 0; n < ARP_BACKLOG && arp_receive(floating->fd[FLOATING_ARP], &ip, mac); n++)
+		for (unsigned int i = 0; floating->assigned && i < floating->list->count; i++) {
+			if (floating->rival[i] || !ip_equal(&floating->list->entry[i].ip, &ip) ||
+			    interfaces_have_mac(all, mac))
+				continue;
+			floating->rival[i] = true;
+			guard_warn("the host with MAC address %02x:%02x:%02x:%02x:%02x:%02x also answers for %s: remove the address there",
+				   mac[0], mac[1], mac[2], mac[3], mac[4], mac[5],
+				   floating->list->entry[i].text);
+		}
+}
+
 /* Updates the links and the fault.  A failure to list the interfaces changes neither. */
 static void survey(struct floating *floating)
 {
@@ -228,6 +247,7 @@ static void survey(struct floating *floating)
 			floating->announced = 0;
 		warn_if_foreign(floating, all, i);
 	}
+	warn_of_rivals(floating, all);
 	error = floating->assigned ? assign_missing(floating, all) : 0;
 	if (error)
 		snprintf(floating->fault, sizeof(floating->fault),
@@ -279,6 +299,8 @@ int floating_assign(struct floating *floating, int device)
 		assign_missing(floating, NULL);
 	if (error)
 		return error;
+	/* Earlier replies may be from the previous holder. */
+	warn_of_rivals(floating, NULL);
 	floating->assigned = true;
 	floating_serve(floating);
 	return 0;
@@ -361,8 +383,7 @@ uint64_t floating_due_us(const struct floating *floating)
 void floating_close(struct floating *floating)
 {
 	for (int i = 0; i < FLOATING_FDS; i++) {
-		if (floating->fd[i] >= 0)
-			close(floating->fd[i]);
+		close(floating->fd[i]);
 		floating->fd[i] = -1;
 	}
 	floating->assigned = false;

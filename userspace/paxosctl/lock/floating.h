@@ -25,6 +25,7 @@ struct floating {
 	const struct floating_list *list;
 	struct floating_links links[FLOATING_ADDRESSES_MAX];
 	bool foreign[FLOATING_ADDRESSES_MAX];	/* another program has assigned it on this host */
+	bool rival[FLOATING_ADDRESSES_MAX];	/* another host has answered for it */
 	int fd[FLOATING_FDS];
 	uint32_t index;			/* of the tun device */
 	bool assigned;

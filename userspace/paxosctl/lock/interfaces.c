@@ -252,3 +252,12 @@ bool interfaces_serve(const struct ifaddrs *all, const char *name, const union a
 			return entry->ifa_flags & IFF_UP;
 	return false;
 }
+
+bool interfaces_have_mac(const struct ifaddrs *all, const unsigned char mac[ETH_ALEN])
+{
+	for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next)
+		if (has_family(entry, AF_PACKET) &&
+		    !memcmp(((struct sockaddr_ll *)entry->ifa_addr)->sll_addr, mac, ETH_ALEN))
+			return true;
+	return false;
+}

@@ -54,6 +54,7 @@ bool interfaces_find_links(const struct ifaddrs *all, const struct floating_addr
 			   struct floating_links *links, char *fault, size_t size);
 /* Whether the interface @name is up and has the address. */
 bool interfaces_serve(const struct ifaddrs *all, const char *name, const union address *ip);
+bool interfaces_have_mac(const struct ifaddrs *all, const unsigned char mac[ETH_ALEN]);
 /* The value of net.@family.conf.@interface.@name, or 0. */
 int interfaces_sysctl(const char *family, const char *interface, const char *name);
 

@@ -422,7 +422,7 @@ int keeper_start(struct lock_attempt *attempt)
 	attempt->stop = (struct stop) {
 		.device = attempt->device,
 		.cgroup = cgroup->command,
-		.pidfd = process_open(getpid()),
+		.pidfd = process_open(attempt->waiter),
 	};
 	if (attempt->stop.pidfd < 0)
 		return fail(EXIT_REFUSED, "cannot open a pidfd: %s", strerror(errno));

@@ -163,6 +163,10 @@ static void print_holders(const struct listing *listing)
 	for (const struct line *line = listing->line; line < listing_end(listing); line++) {
 		const struct paxos_lock_entry *entry = &line->row.entry;
 
+		/* A stale table still has the holders that this host has killed. */
+		if (listing->head.health != PAXOS_LOCK_CURRENT && listing->detailed &&
+		    entry->node == listing->head.node && !line->row.left_ms)
+			continue;
 		if (entry->flags & PAXOS_LOCK_FIRST)
 			printf("%s %u %" PRIu64 "\n", entry->name, entry->node,
 			       (uint64_t)entry->token);
@@ -236,16 +240,10 @@ static int locks_run(const struct args *args)
 
 	if (!code && name)
 		code = lock_check_name(args, name);
-	if (!code)
-		code = lock_table_open(args->word[0], &device, &queue);
+	code = code ?: lock_table_open(args->word[0], &device, &queue);
 	if (code)
 		return code;
 	code = read_listing(args->word[0], name, device, &listing);
-	/* A script would take a stale line for a running holder, and no line for a free lock. */
-	if (!code && settings.brief && !settings.json && !args_has(args, "watch") &&
-	    listing.head.health != PAXOS_LOCK_CURRENT)
-		code = fail(EXIT_UNHEALTHY, "the holders are unknown: %s",
-			    lock_health_text(listing.head.health));
 	if (!code)
 		print_listing(args->word[0], name, &listing);
 	if (!code && args_has(args, "watch"))

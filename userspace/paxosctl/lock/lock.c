@@ -213,8 +213,7 @@ static int lock_run(const struct args *args)
 	code = prepare(&request, &queue);
 	if (code)
 		close(device);
-	else
-		code = run_attempts(&request, device, report);
+	code = code ?: run_attempts(&request, device, report);
 	lock_context_free(&request.context);
 	munmap(report, sizeof(*report));
 	return code;

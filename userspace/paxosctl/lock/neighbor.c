@@ -30,7 +30,7 @@ static const struct sockaddr_in6 all_nodes = {
 
 int arp_open(void)
 {
-	return socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	return socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(ETH_P_ARP));
 }
 
 /* Some devices learn only from requests, and others only from replies. */
@@ -49,12 +49,26 @@ void arp_announce(int arp, const struct floating_link *link, const union address
 
 	memset(to.sll_addr, 0xff, ETH_ALEN);
 	memcpy(message.arp_sha, link->mac, ETH_ALEN);
-	memcpy(message.arp_spa, &ip->v4.sin_addr, sizeof(message.arp_spa));
 	memcpy(message.arp_tpa, &ip->v4.sin_addr, sizeof(message.arp_tpa));
+	/* Another owner of @ip replies only to a probe, which has no sender address. */
+	sendto(arp, &message, sizeof(message), 0, (struct sockaddr *)&to, sizeof(to));
+	memcpy(message.arp_spa, &ip->v4.sin_addr, sizeof(message.arp_spa));
 	sendto(arp, &message, sizeof(message), 0, (struct sockaddr *)&to, sizeof(to));
 	message.arp_op = htons(ARPOP_REPLY);
 	memcpy(message.arp_tha, link->mac, ETH_ALEN);
 	sendto(arp, &message, sizeof(message), 0, (struct sockaddr *)&to, sizeof(to));
+}
+
+bool arp_receive(int arp, union address *ip, unsigned char mac[ETH_ALEN])
+{
+	struct ether_arp message = { 0 };
+	ssize_t size = recv(arp, &message, sizeof(message), 0);
+
+	ip->family = message.arp_op == htons(ARPOP_REPLY) &&
+		     !memcmp(message.arp_tpa, &(in_addr_t) { 0 }, sizeof(in_addr_t)) ? AF_INET : 0;
+	memcpy(&ip->v4.sin_addr, message.arp_spa, sizeof(message.arp_spa));
+	memcpy(mac, message.arp_sha, ETH_ALEN);
+	return size >= 0;
 }
 
 static int set_option(int ndp, int option, int value)

@@ -15,6 +15,8 @@ int arp_open(void);
 int ndp_open(void);
 
 void arp_announce(int arp, const struct floating_link *link, const union address *ip);
+/* Returns false if no message is waiting.  @ip has family 0 unless it answers a probe. */
+bool arp_receive(int arp, union address *ip, unsigned char mac[ETH_ALEN]);
 /* Also subscribes to the solicitations for @ip on @link. */
 void ndp_announce(int ndp, const struct floating_link *link, const union address *ip);
 /* Returns false if no message is waiting. */

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
+#include "../cli/systemd.h"
 #include "../commands.h"
 #include "note.h"
 #include "request.h"
@@ -119,13 +120,19 @@ static int complete_checks(const struct args *args, struct lock_request *request
 	return EXIT_DONE;
 }
 
-static void warn_of_delegation(char *const *argv)
+/* Warns of commands whose work the lock, or the unit, cannot stop. */
+static void warn_of_command(const struct lock_request *request)
 {
+	char *const *argv = request->argv;
 	const char *name = strrchr(argv[0], '/') ? strrchr(argv[0], '/') + 1 : argv[0];
 	bool client = !strcmp(name, "systemctl") || !strcmp(name, "service") ||
 		      !strcmp(name, "docker");
 	bool delegates = !strcmp(name, "systemd-run");
 
+	if ((!strcmp(name, "su") || !strcmp(name, "sudo") || !strcmp(name, "runuser")) &&
+	    systemd_started_this_process() && !lock_is_supervised(request))
+		warning("a process that %s leaves in a login session would keep the lock after this unit has stopped: use --user, or add --kill-rest",
+			name);
 	while (*++argv)
 		if (!strcmp(*argv, "--scope"))
 			return;
@@ -158,7 +165,6 @@ static int take_command(const struct args *args, struct lock_request *request)
 	if (args->count - args->literal < 2)
 		return args_fail(args, "GROUP and NAME must come before --");
 	request->argv = args->word + 2;
-	warn_of_delegation(request->argv);
 	return EXIT_DONE;
 }
 
@@ -180,8 +186,11 @@ int lock_parse(const struct args *args, struct lock_request *request)
 	request->stop_timeout_ms = request->stop_timeout_ms ?: lock_stop_ms(request);
 	request->group = args->word[0];
 	request->name = args->word[1];
-	return take_command(args, request) ?: lock_check_name(args, request->name) ?:
-	       complete_checks(args, request);
+	if (take_command(args, request) || lock_check_name(args, request->name) ||
+	    complete_checks(args, request))
+		return EXIT_USAGE;
+	warn_of_command(request);
+	return EXIT_DONE;
 }
 
 int lock_cannot_run(const struct lock_request *request, int error)
@@ -229,13 +238,16 @@ int lock_find_program(struct lock_request *request)
 
 int lock_choose_lease(struct lock_request *request, uint32_t least_ms)
 {
-	/* The part of the lease before the SIGTERM must outlast an election. */
-	uint32_t usual_ms = MAX(least_ms, PAXOS_LOCK_LEASE_DEFAULT_MS) + request->grace_ms;
+	/* An eviction waits for 1.25 leases, so a cron job's --min-hold outlasts its host. */
+	uint32_t job_ms = request->wait_ms ? 0 :
+			  MIN(request->min_hold_ms * 4 / 5, PAXOS_LOCK_TIME_MAX_MS);
 
-	/* An eviction waits for 1.25 leases, so --min-hold then outlasts a failure of this host. */
+	/* The part of the lease before the SIGTERM must outlast an election and two renewals. */
+	if (request->grace_ms)
+		least_ms = MAX(least_ms, LOCK_SHORT_LEASE_MS);
 	if (!request->lease_ms)
-		request->lease_ms = MAX(usual_ms, MIN(request->min_hold_ms * 4 / 5,
-						      PAXOS_LOCK_TIME_MAX_MS));
+		request->lease_ms = MAX(MAX(least_ms, PAXOS_LOCK_LEASE_DEFAULT_MS) +
+					request->grace_ms, job_ms);
 	if (request->lease_ms >= least_ms + request->grace_ms)
 		return EXIT_DONE;
 	if (request->grace_ms)

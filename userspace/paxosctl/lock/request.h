@@ -19,6 +19,7 @@
 #define EXIT_SIGNAL		128	/* plus its number */
 
 #define LOCK_WAIT_FOREVER	(-1)
+#define LOCK_SHORT_LEASE_MS	2500	/* the module renews a shorter lease more often */
 
 /* The command line of paxosctl lock. */
 struct lock_request {

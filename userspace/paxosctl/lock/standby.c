@@ -58,7 +58,8 @@ static void warn_of_rest(const struct lock_queue *before, const struct lock_queu
 	for (const struct paxos_lock_detail *row = before->row;
 	     row < lock_queue_end(before); row++)
 		if (is_movable_here(before, row) && !lock_queue_find(queue, row->entry.name, 0, 0))
-			warning("no other host has taken lock %s", row->entry.name);
+			warning("no other host has taken lock %s, so it runs nowhere until one does or this standby is turned off",
+				row->entry.name);
 	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++)
 		if (!(row->entry.flags & PAXOS_LOCK_NOTE) && row->entry.node == queue->head.node)
 			warning("this host still %s lock %s, because that request is not movable",
@@ -94,43 +95,27 @@ static int await_effect(const char *group, int device, const struct lock_queue *
 	return EXIT_DONE;
 }
 
-static int check_successors(const char *group, const struct lock_queue *queue)
+static void warn_if_needed(const char *group)
 {
 	struct ipc_status status;
 	int code;
 	struct ipc *ipc = ipc_get(&code);
 
-	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++) {
-		const struct paxos_lock_detail *next = row;
-
-		if (settings.force || !is_movable_here(queue, row) ||
-		    !(row->entry.flags & PAXOS_LOCK_FIRST))
-			continue;
-		while (next && (next->entry.node == row->entry.node ||
-				next->entry.flags & PAXOS_LOCK_CHALLENGED))
-			next = lock_queue_find(queue, row->entry.name, 0, next->entry.token);
-		if (!next)
-			return fail(EXIT_REFUSED,
-				    "no other host waits for lock %s, so standby would leave it without a holder: see paxosctl locks %s, or use --force",
-				    row->entry.name, group);
-	}
 	if (ipc && !ipc_status(ipc, group, &status) && !status.quorum.safe_to_stop)
 		warning("do not stop this host: group %s needs it; see paxosctl status", group);
-	return EXIT_DONE;
 }
 
 static int change(const char *group, int device, const struct marker *marker, bool on)
 {
 	struct lock_queue before;
 	bool running = device >= 0 && !lock_queue_read(device, &before);
-	int error, code = on && running ? check_successors(group, &before) : EXIT_DONE;
+	int error = on ? marker_publish(marker) : marker_remove(marker);
 
-	if (code)
-		return code;
-	error = on ? marker_publish(marker) : marker_remove(marker);
 	if (error)
 		return fail(EXIT_REFUSED, "cannot %s %s: %s", on ? "create" : "remove",
 			    marker->path, strerror(-error));
+	if (running && on)
+		warn_if_needed(group);
 	if (running && on && !before.detailed)
 		warning("the loaded paxos_lock module cannot report progress; see paxosctl locks %s",
 			group);
@@ -183,4 +168,4 @@ static int standby_run(const struct args *args)
 
 COMMAND(standby, "standby", standby_run, CATEGORY_LOCKS, "GROUP [on|off]",
 	"keep this host from holding movable locks, or undo that", .example = "locks on",
-	.force = "go on standby even if no other host can take a lock", .changes = true);
+	.changes = true);
