@@ -26,7 +26,7 @@ tier_locks-simulator() {
 
 tier_locks-long() {
 	in_guest stock "$(sized full long)" 14400 \
-		"$lock_parts locks-address locks-steady locks-sweep" \
+		"$lock_parts locks-address locks-fastest locks-steady locks-sweep" \
 		--virtual-time --memory "$(sized 2048 6144)"
 }
 
@@ -71,5 +71,6 @@ tier_locks-keepalived() {
 	local files
 	# shellcheck disable=SC2086 # several words
 	files=$(tests/locks/guest/keepalived-files) &&
-		in_guest stock full 2400 locks-keepalived --virtual-time $files
+		in_guest stock full 2400 locks-keepalived --virtual-time $files &&
+		in_guest stock full 2400 locks-keepalived-fastest --virtual-time $files
 }

@@ -11,18 +11,33 @@
 . ./locks/locks-lib.sh
 
 rounds=6
+: "${profile:=fast}"
 # Ours, keepalived's with the default priority, and keepalived's with the highest.
 addresses=(10.0.0.100 10.0.0.101 10.0.0.102)
 work=/tmp/keepalived
+advertisements=() partition_s=6
+[ "$profile" = fast ] || advertisements=("version 3" "advert_int 0.1") partition_s=2
 
 # The guide
 
-setting() { grep -o "$1 = [0-9]*" /keepalived.md | tr -dc 0-9; } # name
+setting() { # name
+	case $profile in
+	fast) grep -o "$1 = [0-9]*" /keepalived.md ;;
+	fastest) grep -o "\`$1\` of [0-9]*" /keepalived.md ;;
+	esac | tr -dc 0-9
+}
 
-# The unit's command line with the fast profile, for a server.
+lease_options() {
+	case $profile in
+	fast) sed -n 's/^Environment="TIMING=\(.*\)"/\1/p' /keepalived.md ;;
+	fastest) grep -o 'election. of .*' /keepalived.md | grep -o -e '--lease [0-9.]* --margin [0-9.]*' ;;
+	esac | grep .
+}
+
+# The unit's command line for a server.
 unit_command() { # server
 	local fast
-	fast=$(sed -n 's/^Environment="TIMING=\(.*\)"/\1/p' /keepalived.md | grep .) || return
+	fast=$(lease_options) || return
 	sed -n '/^ExecStart=/,/[^\\]$/p' /keepalived.md | tr -d '\\\n' |
 		sed "s/^ExecStart=//; s/\$TIMING/$fast/; s/ locks www / kv x /; s|/run/nginx|$work/$1/nginx|"
 }
@@ -63,6 +78,7 @@ track_file() { # server name weight
 
 instance() { # number, priority, the file that requests a planned move, [setting]
 	printf '%s\n' "vrrp_instance www$1 {" "state BACKUP" "interface eth0" "virtual_router_id $1" \
+		"${advertisements[@]}" \
 		"priority $2" "${4-}" "virtual_ipaddress {" "${addresses[$1]}/24 dev eth1" "}" \
 		"track_interface {" eth1 "}" "track_script {" page "}" "track_process {" nginx "}" \
 		"track_file {" "$3" away "}" "}"
@@ -208,11 +224,13 @@ compare() { # fault [goal for our outage / keepalived's]
 		awk -v goal="$2" '{ ours += $1; theirs += $2 } END { exit ours > goal * theirs }' "$work/$1"
 }
 
+is_below() { awk -v limit="$2" '{ print } $1 > limit { bad = 1 } END { exit bad || !NR }' "$work/$1"; } # fault ms
+
 # Append the times for which both servers answered, and the ordinary client's outages.
 partition_round() { # fault
 	local host clients=() first last overlaps=()
 	for host in 4 5 6; do
-		at $host outage 20 6 "${addresses[@]}" >"$work/client$host" &
+		at $host outage 20 "$partition_s" "${addresses[@]}" >"$work/client$host" &
 		clients+=($!)
 	done
 	usleep 100000
@@ -237,14 +255,16 @@ never_two_answers() { # fault
 	awk '{ print } $1 || !$2 { bad = 1 } END { exit bad }' "$work/$1.both"
 }
 
+first_token() { tokens "$old" | head -n 1; }
+
 # The leader is the other server or the tie-breaker.  A fenced holder would get a new token.
 survives_leader_failure() {
 	local round victim token
 	for ((round = 0; round < 2 * rounds; round++)); do
-		settle && victim=$((round % 2 ? 3 : new)) && lead $victim && token=$(tokens "$old") &&
+		settle && victim=$((round % 2 ? 3 : new)) && lead $victim && token=$(first_token) &&
 			usleep $((500000 + round * 618034 % 1000000)) && links "v$victim nomaster" &&
 			sleep 3 && links "v$victim master br0" && is_current $victim &&
-			is "${token%% *}" eval "tokens $old | cut -d' ' -f1" &&
+			is "$token" first_token &&
 			is 0 table_field "$old" fenced || return
 	done
 }
@@ -256,7 +276,14 @@ begin_locks "the guide's set-up beside keepalived"
 ok "both systems serve their addresses" explained set_up
 # Otherwise every measurement would wait for its timeouts.
 [ "$failures" = 0 ] || { finish; exit; }
-ok "the fast profile survives the failure of the leader" survives_leader_failure
+ok "the $profile profile survives the failure of the leader" survives_leader_failure
+if [ "$profile" = fastest ]; then
+	ok "power cut: the addresses move" explained compare power_cut
+	ok "power cut: no outage exceeds 1 s" is_below power_cut 1000
+	ok "a server is cut off from the group: never two answers" explained never_two_answers isolate
+	ok "the kernel has logged no warning" no_warning
+	return
+fi
 ok "planned move: at most half of keepalived's outage" explained compare move 0.5
 ok "the service exits: at most half of keepalived's outage" explained compare crash 0.5
 ok "the check fails: at most keepalived's outage" explained compare sicken 1
