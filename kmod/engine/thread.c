@@ -257,7 +257,7 @@ static bool run_once(struct paxos_group *group)
 	paxos_failover_poll(group);
 	paxos_reports_poll(group);
 	group->engine.wake_us = next_run_us(group);
-	if (group->exclusive || READ_ONCE(group->link.machine))
+	if (READ_ONCE(group->link.machine) || (group->exclusive && group->viewed))
 		paxos_link_poll(group);
 	paxos_retain_poll(group);
 	write = group->engine.write;

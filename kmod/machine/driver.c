@@ -49,12 +49,18 @@ void paxos_driver_put(struct paxos_machine *machine)
 	kref_put(&machine->refs, free_machine);
 }
 
+/* Queue the work item, which takes over the caller's reference. */
+static void hand_to_work(struct paxos_machine *machine)
+{
+	if (!queue_work(machine->queue, &machine->work))
+		paxos_driver_put(machine);
+}
+
 /* Any context.  Another reference must last until this returns. */
 void paxos_driver_wake(struct paxos_machine *machine)
 {
 	kref_get(&machine->refs);
-	if (!queue_work(machine->queue, &machine->work))
-		paxos_driver_put(machine);
+	hand_to_work(machine);
 }
 
 /* ---- requests ---- */
@@ -67,8 +73,7 @@ static void call_done(struct paxos_request *request)
 	spin_lock_irq(&machine->lock);
 	list_move_tail(&call->node, &machine->answered);
 	spin_unlock_irq(&machine->lock);
-	paxos_driver_wake(machine);
-	paxos_driver_put(machine);
+	hand_to_work(machine);
 }
 
 /* Will this run of the engine wake the machine of @group by completing one of its requests? */

@@ -19,11 +19,10 @@ enum sm_type {
 #pragma pack(push, 1)
 
 struct sm_header {
-	__le32 magic;
+	__le32 magic;		/* SM_MAGIC ^ the CRC-32C of paxos_machine_ops.name */
 	u8 version;		/* a machine halts at a version that it does not know */
 	u8 type;
 	__le16 index;		/* of a part; in a batch, the writer's node id */
-	__le32 name;		/* CRC-32C of paxos_machine_ops.name */
 	union {
 		/* The batch takes effect only if the writer's last one had the id @after. */
 		struct {

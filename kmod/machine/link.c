@@ -85,7 +85,10 @@ static void update_view(struct paxos_group *group)
 	spin_unlock(&link->lock);
 }
 
-/* Called at the end of each run, after the time of the next one was set. */
+/*
+ * Called at the end of a run, after the time of the next one was set.  Without a machine, only a
+ * run that has taken a new view calls this.
+ */
 void paxos_link_poll(struct paxos_group *group)
 {
 	u64 delivered = paxos_log_delivered(group->log);
@@ -97,7 +100,7 @@ void paxos_link_poll(struct paxos_group *group)
 		return;
 	if (group->viewed) {
 		update_view(group);
-	} else if (delivered == link->announced || !READ_ONCE(link->machine)) {
+	} else if (delivered == link->announced) {
 		return;
 	} else if (!READ_ONCE(link->eager)) {
 		answered = paxos_driver_is_answered(group);

@@ -18,7 +18,7 @@ void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 
 	memset(sm, 0, sizeof(*sm));
 	sm->ops = *ops;
 	sm->ctx = ctx;
-	sm->name = port_crc(ops->name, strlen(ops->name));
+	sm->magic = SM_MAGIC ^ port_crc(ops->name, strlen(ops->name));
 	sm->next = 1;
 	sm->shared.ring = ring;
 	sm->updates.nonce = nonce;
@@ -77,12 +77,12 @@ static int parse(const struct sm *sm, const u8 *value, u32 length, struct sm_hea
 	if (length < offsetof(struct sm_header, type))
 		return -EINVAL;
 	memcpy(header, value, port_min(length, sizeof(*header)));
-	if (le32_to_cpu(header->magic) != SM_MAGIC)
+	if (le32_to_cpu(header->magic) != sm->magic)
 		return -EINVAL;
 	if (header->version > SM_VERSION)
 		return -EPROTONOSUPPORT;
 	skip = sm_header_size(sm, header->type);
-	if (length <= skip || le32_to_cpu(header->name) != sm->name)
+	if (length <= skip)
 		return -EINVAL;
 	length -= skip;
 	if (header->type == SM_PART)
@@ -160,9 +160,8 @@ void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_hea
 	request->length = sm_header_size(sm, header->type) + length;
 	/* The node repeats a proposal even after its timeout, so copies would pile up. */
 	request->timeout_ms = PAXOS_TIMEOUT_MAX_MS;
-	header->magic = cpu_to_le32(SM_MAGIC);
+	header->magic = cpu_to_le32(sm->magic);
 	header->version = SM_VERSION;
-	header->name = cpu_to_le32(sm->name);
 	memcpy(request->value, header, sm_header_size(sm, header->type));
 }
 

@@ -97,7 +97,7 @@ enum sm_fault { SM_FAULT_LOG, SM_FAULT_READ, SM_FAULT_APPLY, SM_FAULT_RESTORE };
 struct sm {
 	struct paxos_machine_ops ops;
 	void *ctx;
-	u32 name;
+	u32 magic;
 	struct sm_shared shared;
 
 	u64 next;			/* the slot to pass to sm_apply() */

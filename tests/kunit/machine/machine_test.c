@@ -181,23 +181,20 @@ static const char *restored_from(u64 base)
 static void entries_keep_their_bytes(struct kunit *test)
 {
 	static const char updates[] =
-		"PXSM\1\1\1\0"				/* magic, version, type, node */
-		"\x83\x92\x06\xe3"			/* name */
+		"\xd3\xca\x55\xae\1\1\1\0"		/* magic, version, type, node */
 		"\x06\x77\x66\x55\x44\x33\x22\x11"	/* id */
 		"\0\0\0\0\0\0\0\0"			/* after */
 		"\1\0x\1\0y";				/* two updates */
 	static const char more[] =
-		"PXSM\1\3\1\0"				/* magic, version, type, node */
-		"\x83\x92\x06\xe3"			/* name */
+		"\xd3\xca\x55\xae\1\3\1\0"		/* magic, version, type, node */
 		"\x09\x77\x66\x55\x44\x33\x22\x11"	/* id */
 		"\1\0z";
 	static const char part[] =
-		"PXSM\1\2\0\0"				/* magic, version, type, index */
-		"\x83\x92\x06\xe3"			/* name */
+		"\xd3\xca\x55\xae\1\2\0\0"		/* magic, version, type, index */
 		"\2\0\0\0\0\0\0\0"			/* base */
-		"\x46\x20\0\0\0\0\0\0"			/* cost */
-		"\x37\x02\x01\0"			/* size */
-		"\xcc\x37\x7a\xd5"			/* digest */
+		"\x3d\x20\0\0\0\0\0\0"			/* cost */
+		"\x3f\x02\x01\0"			/* size */
+		"\x97\x55\xc7\x0f"			/* digest */
 		"\0\x77\x66\x55"			/* writer */
 		"\0\0\0\0\0\0\0\0"			/* evicted */
 		"\x06\x77\x66\x55\x44\x33\x22\x11";	/* the first id */
@@ -206,12 +203,12 @@ static void entries_keep_their_bytes(struct kunit *test)
 	choose(a, batch(a, "xy"));
 	want_checkpoint();
 	KUNIT_ASSERT_EQ(test, drain(a), 3);
-	KUNIT_EXPECT_EQ(test, bench->log[2]->length, 34u);
+	KUNIT_EXPECT_EQ(test, bench->log[2]->length, 30u);
 	KUNIT_EXPECT_EQ(test, memcmp(bench->log[2]->value, updates, sizeof(updates) - 1), 0);
 	KUNIT_EXPECT_EQ(test, bench->log[3]->length, 32768u);
 	KUNIT_EXPECT_EQ(test, memcmp(bench->log[3]->value, part, sizeof(part) - 1), 0);
 	choose(a, batch(a, "z"));
-	KUNIT_EXPECT_EQ(test, bench->log[6]->length, 23u);
+	KUNIT_EXPECT_EQ(test, bench->log[6]->length, 19u);
 	KUNIT_EXPECT_EQ(test, memcmp(bench->log[6]->value, more, sizeof(more) - 1), 0);
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz");
 }
@@ -221,10 +218,11 @@ static void a_foreign_or_newer_log_halts(struct kunit *test)
 	struct sm_request *entry = batch(a, "x");
 
 	choose(a, entry);
-	entry->value[offsetof(struct sm_header, name)]++;
+	entry->value[offsetof(struct sm_header, magic)]++;
 	KUNIT_EXPECT_EQ(test, follow(a)->error, -EMEDIUMTYPE);
 	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "y", 1), -EIO);
 	KUNIT_EXPECT_EQ(test, drain(a), 0);
+	entry->value[offsetof(struct sm_header, magic)]--;
 	entry->value[offsetof(struct sm_header, version)]++;
 	KUNIT_EXPECT_EQ(test, follow(b)->error, -EPROTONOSUPPORT);
 }
