@@ -9,9 +9,11 @@
  * module takes the last two steps, so a node also starts after a power cut between them.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "device.h"
 #include "dormant.h"
 #include "layout.h"
 
@@ -112,12 +114,13 @@ static int retire_source(const char *path, const struct paxos_super *arriving)
 
 	if (code)
 		return code;
+	device_try_direct_io(fd);
 	code = dormant_retire(fd, size, path, arriving);
 	close(fd);
 	return code;
 }
 
-int dormant_settle(const char *path, int fd, uint64_t size)
+static int settle(const char *path, int fd, uint64_t size)
 {
 	struct paxos_super super;
 	int code = write_failed(path, super_finish_extension(fd, size));
@@ -127,4 +130,15 @@ int dormant_settle(const char *path, int fd, uint64_t size)
 	if (dormant_kind(&super) != DORMANT_ARRIVING)
 		return dormant_refuse(path, &super);
 	return retire_source(path, &super) ?: change(path, fd, &super, DORMANT_NOT, NULL);
+}
+
+/* The module bypasses the page cache, so cached blocks may be stale now, and would be later. */
+int dormant_settle(const char *path, int fd, uint64_t size)
+{
+	int code, flags = fcntl(fd, F_GETFL);
+
+	device_try_direct_io(fd);
+	code = settle(path, fd, size);
+	fcntl(fd, F_SETFL, flags);
+	return code;
 }
