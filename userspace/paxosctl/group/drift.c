@@ -87,11 +87,12 @@ static void compare_settings(struct drift *drift, enum setting_change change)
 static bool peer_matches(const struct ipc_peer *running, const struct conf_peer *wanted,
 			 const union address *second)
 {
+	const union address *given = running->given.family ? &running->given : &running->recorded;
+
 	if (wanted->error || (!wanted->address.family && running->recorded.family))
 		return true;
-	return address_equal(&running->given, &wanted->address) &&
-	       address_equal(&running->second, second) &&
-	       (address_equal(&running->first, &running->given) ||
+	return address_equal(given, &wanted->address) && address_equal(&running->second, second) &&
+	       (address_equal(&running->first, given) ||
 		address_equal(&running->first, &running->recorded));
 }
 
@@ -112,7 +113,10 @@ static void compare_peer(struct drift *drift, uint16_t node, const struct ipc_pe
 	snprintf(name, sizeof(name), "peer %u", node);
 	if (after->address.family)
 		addresses_print(&after->address, second, a);
-	if (before->first.family)
+	/* The address in use may be the file's, while the node still tries another. */
+	if (before->given.family && address_equal(&before->first, &after->address))
+		addresses_print(&before->given, &before->second, b);
+	else if (before->first.family)
 		addresses_print(&before->first, &before->second, b);
 	new = append(drift, DIFFERENCE_PEER, name, after->line, a, b);
 	new->node = node;
