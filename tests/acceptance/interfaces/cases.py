@@ -35,6 +35,11 @@ class OnTmpfs(dict):
     """The shape of a result that comes with the warning about a journal on tmpfs."""
 
 
+class Needed(dict):
+    """The shape of a result that comes with the warning that the group needs this host."""
+    stderr = '{"warning":{"message":"do not stop this host: group kv needs it; see paxosctl status"}}\n'
+
+
 NO_KEY = "paxosctl: warning: without --key-file, any host on the network can read and change the log\n"
 
 
@@ -573,10 +578,11 @@ STORY = [
     (1, "lock kv a --grace 1 --kill-rest --movable --check true --check-holder true "
      "--stop-timeout 9 "
      "--check-interval 5 --check-timeout 60 --check-start 5 --check-failures 3 --check-passes 1 "
-     "-c 'sleep 600 & echo ran'", 0, Text("ran\n")),
+     "-c 'sleep 600 & echo ran'", 0,
+     Text("ran\n", "paxosctl: warning: --kill-rest has stopped processes that the command left behind\n")),
     (1, "lock kv a -e --timeout 0 -c 'echo ran'", 0, Text("ran\n")),
     (1, "standby kv", 0, {"group": "kv", "standby": False, "changed": False}),
-    (1, "standby kv on", 0, {"group": "kv", "standby": True, "changed": True}),
+    (1, "standby kv on", 0, Needed(group="kv", standby=True, changed=True)),
     (1, "standby kv off", 0, Text("group kv: this host is not on standby\n")),
     (1, "standby kv maybe", 1, "expected on or off"),
     "for i in 1 2; do px 1 lock kv held -- sleep 600 >/dev/null 2>&1 & done; "

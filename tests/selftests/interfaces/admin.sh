@@ -146,7 +146,7 @@ name_follows() {
 own_name_on_loopback() {
 	px 2 down kv --idempotent || return
 	names 1 && echo "127.0.1.1 db2" >>/etc/hosts &&
-		refuses 1 "set listen = 0.0.0.0:7400" with_file 2 up &&
+		with_file 2 up && is 0.0.0.0:7400 field 2 address && is_well 2 && px 2 down kv &&
 		echo "10.1.0.2 db2" >>/etc/hosts && with_file 2 up && is "$(address 2)" field 2 address
 }
 
