@@ -41,6 +41,7 @@ wanted() { # prefix
 		.$1/lib/systemd/system/sysinit.target.wants/paxos-shutdown.service
 		.$1/libexec/paxos/stop-groups
 		.$1/share/doc/paxos/prometheus/alerts.yml
+		.$1/share/doc/paxos/ansible/group.yml
 		./etc/needrestart/conf.d/paxos.conf
 		.$1/lib/udev/rules.d/61-paxos.rules
 		.$1/sbin/paxosctl
