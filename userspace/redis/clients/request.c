@@ -15,6 +15,7 @@
 #include "../log/read.h"
 #include "rejected.h"
 #include "request.h"
+#include "../commands/alike.h"
 #include "../commands/debug.h"
 #include "../commands/review.h"
 #include "../commands/script.h"
@@ -85,7 +86,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		    script_when_full(argv, argc) != SCRIPT_MAY_ADD;
 
 	bytes_put_u32(&operation, OPERATION_COMMAND | (full ? OPERATION_FULL : 0) |
-				  (command->runs_others ? rules_script_flag() : 0));
+				  (alike_needs_ttls(command, argv, argc) ? rules_ttls_flag() : 0));
 	if (command->runs_others)
 		access_put(&operation, ctx);
 	else

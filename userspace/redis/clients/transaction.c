@@ -11,6 +11,7 @@
  */
 #include <stdlib.h>
 
+#include "../commands/alike.h"
 #include "../server/host.h"
 #include "access.h"
 #include "../server/call.h"
@@ -57,7 +58,7 @@ void transaction_end(struct session *session)
 	session->broken = false;
 	session->writes = false;
 	session->grows = false;
-	session->scripts = false;
+	session->needs_ttls = false;
 }
 
 void transaction_break(struct session *session)
@@ -259,7 +260,7 @@ static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
 	struct exec *exec = must(calloc(1, sizeof(*exec)));
 
 	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0) |
-				   (session->scripts ? rules_script_flag() : 0));
+				   (session->needs_ttls ? rules_ttls_flag() : 0));
 	access_put(&exec->head, ctx);
 	exec->queued = session->queued;
 	session->queued = (struct queued){ 0 };
@@ -317,7 +318,7 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 	entry_pack(ctx, argv, argc, &session->asked);
 	if (session->tracks && (command->class == COMMAND_READ || command->runs_others))
 		tracking_collect(&session->read_keys, argv, argc);
-	session->scripts |= command->runs_others;
+	session->needs_ttls |= alike_needs_ttls(command, argv, argc);
 	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);
 	session->writes |= command_may_write(command, argv[0], argc > 1 ? argv[1] : NULL);
 	return redis.answer_status(ctx, "QUEUED");

@@ -12,9 +12,7 @@
 
 #include "alike.h"
 #include "../server/call.h"
-#include "../server/clock.h"
 #include "../clients/command.h"
-#include "../expiry/remaining.h"
 #include "../expiry/tracker.h"
 #include "deadline.h"
 #include "fields.h"
@@ -92,11 +90,28 @@ const struct unit *alike_option(const struct redis_string *word)
 	return NULL;
 }
 
-int64_t alike_left(int64_t at)
+static enum comparison comparison_among(struct redis_string **argv, int argc)
 {
-	/* What the log runs must not look at this host's clock. */
-	at -= call_mode == CALL_ENTRY || call_mode == CALL_SCRIPT ? run.clock_ms : clock_wall_ms();
-	return at < 0 ? 0 : at;
+	for (int i = 2; i < argc; i++) {
+		if (is_word(argv[i], "gt"))
+			return COMPARISON_GREATER;
+		if (is_word(argv[i], "lt"))
+			return COMPARISON_LESS;
+	}
+	return COMPARISON_NONE;
+}
+
+enum comparison alike_comparison(struct redis_string **argv, int argc)
+{
+	enum comparison comparison = argc > 3 ? comparison_among(argv, argc) : COMPARISON_NONE;
+	const struct unit *unit = comparison ? alike_unit(argv[0]) : NULL;
+
+	return unit && unit->from_now ? comparison : COMPARISON_NONE;
+}
+
+bool alike_needs_ttls(const struct command *command, struct redis_string **argv, int argc)
+{
+	return command->runs_others || (command->alike && alike_comparison(argv, argc));
 }
 
 int64_t alike_moment(const struct unit *unit, int64_t value)
@@ -108,7 +123,9 @@ int64_t alike_moment(const struct unit *unit, int64_t value)
 static void expire(struct redis_filter *filter)
 {
 	const struct unit *unit = alike_unit(redis.filter_get(filter, 0));
+	struct redis_string **argv;
 	int64_t value, at;
+	bool compares;
 
 	if (redis.filter_count(filter) < 3)
 		return;
@@ -122,8 +139,23 @@ static void expire(struct redis_filter *filter)
 	at = at <= run.clock_ms ? 1 : deadline_stored(at);
 	if (!at)
 		return;
+	argv = filter_argv(filter);
+	compares = run.rules >= 4 && alike_comparison(argv, redis.filter_count(filter));
+	free(argv);
 	filter_rename(filter, "PEXPIREAT");
 	redis.filter_replace(filter, 2, number(at));
+	if (compares)
+		filter_prefix(filter, "paxos.expire");
+}
+
+/* paxos.expire PEXPIREAT key time option...: for a relative time with GT or LT. */
+static int expire_compared(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	long long wanted;
+
+	if (!redis.to_integer(argv[3], &wanted))
+		remaining_align(ctx, argv[2], NULL, comparison_among(argv + 1, argc - 1), wanted);
+	return call_through(ctx, argv + 1, argc - 1);
 }
 
 /* SETEX key time value: becomes SET key value PXAT time. */
@@ -321,7 +353,8 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 {
 	const struct unit *unit = alike_unit(argv[1]) ?: &units[UNITS - 1];
 	struct redis_key *key;
-	int64_t at, left;
+	bool shifted;
+	int64_t at;
 
 	key = redis.open_key(ctx, argv[2], REDIS_READ | REDIS_NO_TOUCH);
 	if (!key)
@@ -330,12 +363,12 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	redis.close_key(key);
 	if (at == REDIS_NO_EXPIRE)
 		return redis.answer_integer(ctx, -1);
-	left = call_mode == CALL_SCRIPT ? remaining_ms(at) : -1;
 	/* The most distant times are stored unshifted. */
-	if (at < INT64_MAX / 2 + DEADLINE_SHIFT || (run.rules < 2 && call_mode != CALL_READ))
-		at -= DEADLINE_SHIFT;
+	shifted = at < INT64_MAX / 2 + DEADLINE_SHIFT || (run.rules < 2 && call_mode != CALL_READ);
 	if (unit->from_now)
-		at = left < 0 ? alike_left(at) : left;
+		at = remaining_ms(ctx, argv[2], NULL, at) + (shifted ? 0 : DEADLINE_SHIFT);
+	else if (shifted)
+		at -= DEADLINE_SHIFT;
 	return redis.answer_integer(ctx, unit->seconds ? at / 1000 + (at % 1000 >= 500) : at);
 }
 
@@ -368,6 +401,7 @@ void alike_open(void)
 	command_adapt("getset getdel", get_and_change);
 	command_adapt("copy", copy);
 	command_adapt_in_scripts("time", now);
+	command_add("paxos.expire", -5, expire_compared, "write no-monitor no-slowlog", 2);
 	command_add("paxos.ttl", 3, answer_ttl, "readonly", 2);
 	command_add("paxos.time", 2, answer_time, "", 0);
 	fields_open();

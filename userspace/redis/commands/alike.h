@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "../clients/command.h"
+#include "../expiry/remaining.h"
 #include "../server/api.h"
 
 /* A time as commands name it: from now or since 1970, in seconds or milliseconds. */
@@ -20,8 +22,10 @@ const struct unit *alike_unit(const struct redis_string *command);
 const struct unit *alike_option(const struct redis_string *word);
 /* In ms since 1970, by the entry's clock. */
 int64_t alike_moment(const struct unit *unit, int64_t value);
-/* The ms until @at, for the command under way; 0: it is over. */
-int64_t alike_left(int64_t at);
+/* Whether the command compares a relative time with the present TTL, and how. */
+enum comparison alike_comparison(struct redis_string **argv, int argc);
+/* True if the command's result may depend on remaining TTLs: see expiry/remaining.h. */
+bool alike_needs_ttls(const struct command *command, struct redis_string **argv, int argc);
 
 /* Tells command.c which commands are changed before they run, and makes those that replace some. */
 void alike_open(void);

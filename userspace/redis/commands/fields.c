@@ -177,39 +177,45 @@ static int end_now(struct redis_ctx *ctx, const struct words *words)
 static int set(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct words words = parse(argv + 1, argc - 1);
+	enum comparison comparison = alike_comparison(words.argv, words.argc);
 	int64_t stored = to_store(&words);
 
 	if (!stored)
 		return call_through(ctx, words.argv, words.argc);
+	for (int i = 0; comparison && i < words.names; i++)
+		remaining_align(ctx, words.argv[1], words.argv[words.names_at + i], comparison,
+				stored);
 	return stored == OVER ? end_now(ctx, &words) : end_later(ctx, &words, stored);
 }
 
-/* Seconds of fields Redis rounds up, unlike those of keys. */
-static int64_t shift_back(const struct unit *unit, int64_t stored)
+/* Redis rounds the seconds of fields up, unlike those of keys. */
+static int64_t shift_back(struct redis_ctx *ctx, const struct words *words, int i, int64_t stored)
 {
+	struct redis_string *field = words->argv[words->names_at + i];
 	int64_t at = stored - DEADLINE_SHIFT;
 
-	if (unit->from_now)
-		at = alike_left(at);
-	return unit->seconds ? (at + 999) / 1000 : at;
+	if (words->unit->from_now)
+		at = remaining_ms(ctx, words->argv[1], field, stored);
+	return words->unit->seconds ? (at + 999) / 1000 : at;
 }
 
 /* paxos.httl NAME key FIELDS count name... */
 static int ask(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	const struct unit *unit = alike_unit(argv[1]);
+	struct words words = { .argv = argv + 1, .argc = argc - 1, .unit = alike_unit(argv[1]) };
 	struct redis_reply *reply;
 
-	if (!unit)
+	if (!words.unit)
 		return redis.wrong_arity(ctx);
 	reply = call_plain(ctx, "HPEXPIRETIME", "Ev", argv + 2, (size_t)argc - 2);
 	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
 		return call_answer(ctx, reply);
+	words.names_at = words.argc - redis.reply_length(reply);
 	redis.answer_array(ctx, redis.reply_length(reply));
 	for (size_t i = 0; i < redis.reply_length(reply); i++) {
 		int64_t stored = redis.reply_integer(redis.reply_element(reply, i));
 
-		redis.answer_integer(ctx, stored < 0 ? stored : shift_back(unit, stored));
+		redis.answer_integer(ctx, stored < 0 ? stored : shift_back(ctx, &words, i, stored));
 	}
 	redis.free_reply(reply);
 	return REDIS_OK;

@@ -79,8 +79,8 @@ static const void *name_of(const struct redis_string *key, const struct redis_st
 	return tracker.name.at;
 }
 
-static struct countdown *find(int database, const struct redis_string *key,
-			      const struct redis_string *field)
+struct countdown *tracker_find(int database, const struct redis_string *key,
+			       const struct redis_string *field)
 {
 	size_t size;
 	const void *name = name_of(key, field, &size);
@@ -88,11 +88,21 @@ static struct countdown *find(int database, const struct redis_string *key,
 	return countdown_find(set_for(database, field), name, size);
 }
 
-static int64_t stored_for(int database, struct redis_string *key, struct redis_string *field)
+static struct redis_ctx *ctx_for(int database)
 {
 	tracker.ctx = tracker.ctx ?: redis.detached_ctx(call_ctx);
 	redis.select_db(tracker.ctx, database);
-	return deadline_of(tracker.ctx, key, field);
+	return tracker.ctx;
+}
+
+static int64_t stored_for(int database, struct redis_string *key, struct redis_string *field)
+{
+	return deadline_of(ctx_for(database), key, field);
+}
+
+bool tracker_has_fields(int database, struct redis_string *key)
+{
+	return hash_expires(ctx_for(database), key);
 }
 
 struct target tracker_resolve(int database, enum tracked kind, const struct countdown *countdown)
@@ -163,12 +173,12 @@ static int64_t when_moved(struct redis_string *field, int64_t stored)
 	struct countdown *from;
 
 	if (source->key && source->database >= 0) {
-		from = find(source->database, source->key, field);
+		from = tracker_find(source->database, source->key, field);
 		at = from ? from->at : at;
 		countdown_remove(set_for(source->database, field), from);
 	}
 	for (int i = 0; source->key && source->database < 0 && i < tracker.databases; i++) {
-		from = find(i, source->key, field);
+		from = tracker_find(i, source->key, field);
 		if (from && from->at > at && stored_for(i, source->key, field) == stored)
 			at = from->at;
 	}
@@ -181,14 +191,14 @@ static void track(int database, struct redis_string *key, struct redis_string *f
 		  int64_t stored, enum origin origin)
 {
 	if (stored <= DEADLINE_SHIFT || origin == ORIGIN_MOVED)
-		countdown_remove(set_for(database, field), find(database, key, field));
+		countdown_remove(set_for(database, field), tracker_find(database, key, field));
 	if (stored <= DEADLINE_SHIFT)
 		return;
 	if (origin == ORIGIN_LOADED) {
 		start(database, key, field, saved_end(stored));
 	} else {
 		changes_ttl(database, key, stored);
-		if (origin == ORIGIN_SET && !field)
+		if (origin == ORIGIN_SET)
 			remaining_note(stored);
 		start(database, key, field,
 		      origin == ORIGIN_MOVED ? when_moved(field, stored) : when_set(stored));
@@ -205,13 +215,15 @@ void tracker_set_fields(int database, const struct hash_fields *fields, bool onl
 	int64_t at = when_set(fields->stored);
 
 	for (size_t i = 0; i < fields->count; i++) {
-		const struct countdown *old = find(database, fields->key, fields->names[i]);
+		const struct countdown *old = tracker_find(database, fields->key, fields->names[i]);
 
 		start(database, fields->key, fields->names[i],
 		      only_extend && old && old->at > at ? old->at : at);
 	}
-	if (fields->count)
+	if (fields->count) {
 		changes_ttl(database, fields->key, fields->stored);
+		remaining_note(fields->stored);
+	}
 	sweep(database, SWEPT_PER_FIELD * fields->count);
 }
 
@@ -266,7 +278,7 @@ void tracker_event(struct redis_ctx *ctx, int type, const char *event, struct re
 		track_value(ctx, key, ORIGIN_MOVED);
 		remember_source(-1, NULL);
 	} else if (deleted || *suffix || !strcmp(event, "set") || strstr(event, "store")) {
-		countdown = find(database, key, NULL);
+		countdown = tracker_find(database, key, NULL);
 		if (countdown && (deleted || !deadline_of(ctx, key, NULL)))
 			countdown_remove(set_for(database, NULL), countdown);
 	}

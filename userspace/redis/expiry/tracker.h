@@ -33,6 +33,11 @@ void tracker_sweep(void);
 int tracker_databases(void);
 /* Valid until the next call. */
 struct countdowns *tracker_set(int database, enum tracked kind);
+/* The countdown of a key, or of its @field if that is not NULL.  NULL if there is none. */
+struct countdown *tracker_find(int database, const struct redis_string *key,
+			       const struct redis_string *field);
+/* True if @key is a hash with expiring fields.  Only for servers that have those. */
+bool tracker_has_fields(int database, struct redis_string *key);
 struct target tracker_resolve(int database, enum tracked kind, const struct countdown *countdown);
 size_t tracker_count(void);
 

@@ -30,7 +30,7 @@ enum operation {
 	OPERATION_RULES_3 = 1 << 10,
 	OPERATION_RULES_4 = 1 << 11,
 	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4,
-	/* Since rules 4: it may have a script, and has measured TTLs: see expiry/remaining.h. */
+	/* Since rules 4: it has measured TTLs: see expiry/remaining.h. */
 	OPERATION_TTLS = 1 << 12,
 	/* It ends with a profile: see profile.h. */
 	OPERATION_PROFILE = 1 << 15,

@@ -80,7 +80,7 @@ uint32_t rules_flags(void)
 	return flags_of(rules.version);
 }
 
-uint32_t rules_script_flag(void)
+uint32_t rules_ttls_flag(void)
 {
 	return rules.version >= 4 ? OPERATION_TTLS : 0;
 }

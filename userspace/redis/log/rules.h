@@ -20,8 +20,8 @@ unsigned int rules_version(void);
 bool rules_finalized(void);
 /* The flags for a new operation. */
 uint32_t rules_flags(void);
-/* The additional flag for one that may have a script. */
-uint32_t rules_script_flag(void);
+/* The additional flag for one that needs remaining TTLs. */
+uint32_t rules_ttls_flag(void);
 
 /* Marks the random origin of this process as that of a current module. */
 uint64_t rules_mark_origin(uint64_t origin);
