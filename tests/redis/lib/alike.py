@@ -4,6 +4,7 @@ import contextlib
 import re
 import threading
 import time
+from collections.abc import Iterable
 
 import redis
 
@@ -87,10 +88,11 @@ def differences(keys: list | set, hosts: list[dict]) -> list[str]:
             if any(host.get(key) != hosts[0].get(key) for host in hosts)]
 
 
-def state(servers: Servers, node: int) -> dict[tuple[int, bytes], tuple]:
+def state(servers: Servers, node: int,
+          databases: Iterable[int] = range(DATABASES)) -> dict[tuple[int, bytes], tuple]:
     """Of each key a digest, and what that does not have: its deadlines, and a stream's groups."""
     found = {}
-    for database in range(DATABASES):
+    for database in databases:
         client = servers.client(node, db=database, decode_responses=False, socket_timeout=ANSWER_S)
         for key in client.scan_iter(count=1000):
             more = {b"stream": groups, b"hash": field_deadlines}.get(client.type(key))

@@ -22,7 +22,8 @@ DURATIONS = {"seconds", "milliseconds", "ttl"}
 
 
 def mapping(flat):
-    return {key.decode(): value for key, value in zip(flat[::2], flat[1::2], strict=True)}
+    fields = {key.decode(): value for key, value in zip(flat[::2], flat[1::2], strict=True)}
+    return fields | ({"arguments": list(map(mapping, fields["arguments"]))} if "arguments" in fields else {})
 
 
 def text(fields, name):
@@ -70,7 +71,7 @@ class Generator:
 
     def sequence(self, arguments):
         words, counted = [], False
-        for argument in map(mapping, arguments):
+        for argument in arguments:
             flags = argument.get("flags", [])
             counted |= text(argument, "name") in COUNTS or text(argument, "token") == "STREAMS"
             if b"optional" in flags and self.random.random() < 0.6:
