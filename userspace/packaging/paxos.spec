@@ -163,7 +163,7 @@ fi
 %{_datadir}/bash-completion/
 %{_datadir}/fish/
 %{_datadir}/zsh/
-%{_mandir}/man[458]/paxos*
+%{_mandir}/man[4578]/paxos*
 %{_docdir}/paxos/
 %exclude %{_docdir}/paxos/examples
 

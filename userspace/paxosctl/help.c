@@ -22,6 +22,16 @@ static const char *const headings[CATEGORIES] = {
 	[CATEGORY_HELP] = "Get help",
 };
 
+static const char *manual_page(const struct command *command)
+{
+	static const char *const disk[] = { "format", "inspect", "recover", "resize", "salvage" };
+
+	for (size_t i = 0; i < sizeof(disk) / sizeof(*disk); i++)
+		if (!strcmp(command->name, disk[i]))
+			return "paxosctl-disk";
+	return command->category == CATEGORY_LOCKS ? "paxosctl-lock" : "paxosctl";
+}
+
 /* Continues a line at @column.  Lines break at spaces outside square brackets. */
 static void print_wrapped(int column, int indent, const char *text)
 {
@@ -94,6 +104,7 @@ int help_describe(const struct command *command)
 	print_options(command->options, command->force);
 	printf("\nExample:\n  paxosctl %s%s%s\n\n", command->name, *command->example ? " " : "",
 	       command->example);
-	puts("See paxosctl --help for the global options, and paxosctl(8) for details.");
+	printf("See paxosctl --help for the global options, and %s(8) for details.\n",
+	       manual_page(command));
 	return 0;
 }

@@ -55,7 +55,10 @@ wanted() { # prefix
 		.$1/share/man/man4/paxos.4
 		.$1/share/man/man5/paxos.conf.5
 		.$1/share/man/man5/paxosctl-json.5
+		.$1/share/man/man7/paxos-metrics.7
 		.$1/share/man/man8/paxosctl.8
+		.$1/share/man/man8/paxosctl-disk.8
+		.$1/share/man/man8/paxosctl-lock.8
 		.$1/share/zsh/site-functions/_paxosctl
 	EOF
 }

@@ -29,8 +29,9 @@ table() {
 		sed -n "s/^\t\['\(.*\) options'\]='\(.*\)'$/\1: \2/p"
 }
 
-# What paxosctl(8) has: each line of a command's part, with the command before it.
-manual() {
+# What the pages of paxosctl have: each line of a command's part, with the command before it.
+# shellcheck disable=SC2086 # the default is a pattern
+manual() { # [page]
 	awk '
 		/^\.It / || /^\.El/ { name = ""; head = /^\.It Xo$/ }
 		/^\.It Cm / || (head && /^\.Cm /) {
@@ -39,7 +40,15 @@ manual() {
 			sub(/ ([A-Z][a-z]|\|) .*/, "", name)
 			head = 0
 		}
-		name { print name ": " $0 }' man/paxosctl.8
+		name { print name ": " $0 }' man/${1:-paxosctl*}.8
+}
+
+help_names_the_page() { # page
+	local command
+	manual "$1" | sed 's/:.*//' | sort -u | while read -r command; do
+		# shellcheck disable=SC2086 # words
+		paxosctl/paxosctl help $command | tail -n 1 | grep -qF " $1(8) " || echo "$command"
+	done | { ! grep .; }
 }
 
 globals() { paxosctl/paxosctl --help | sed -n '/^Options/,$p' | grep -o -- '--[a-z]*'; }
@@ -162,8 +171,11 @@ for page in man/* redis/*.[17]; do
 	ok "${page##*/}: mandoc -T lint" mandoc_is_clean "$page"
 	ok "${page##*/}: man --warnings" groff_is_clean "$page"
 done
-ok "the commands in paxosctl(8) are those of the table" \
+ok "the commands in section 8 are those of the table" \
 	is "$(table | sed 's/:.*//' | sort)" eval 'manual | sed "s/:.*//" | sort -u'
+for page in paxosctl paxosctl-disk paxosctl-lock; do
+	ok "the help of the commands in $page(8) names that page" help_names_the_page $page
+done
 ok "every option stands with its command" no_option_is_missing
 ok "no other option is there" no_option_is_left
 ok "every global option is" globals_are_there

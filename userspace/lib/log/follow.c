@@ -15,7 +15,7 @@
 #define SOLO_SLOTS 8		/* own ones in a row, after which notifications are turned off */
 #define SOLO_US 5000		/* without a slot, after which they are turned on again */
 
-/* A no-op with these replaces a missing slot: see salvage in paxosctl(8). */
+/* A no-op with these replaces a missing slot: see salvage in paxosctl-disk(8). */
 #define MISSING_ORIGIN PAXOS_NODE_ID_MAX
 #define MISSING_BALLOT (1 << 16 | 1)
 

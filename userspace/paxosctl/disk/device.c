@@ -27,7 +27,7 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 
-#define REUSED_REMEDY "nothing was written: check the device name, and see Reused disks in paxosctl(8)"
+#define REUSED_REMEDY "nothing was written: check the device name, and see Reused disks in paxosctl-disk(8)"
 
 /* Where @device is mounted, for the message; empty if it is not. */
 static void find_mount(dev_t device, char *text, size_t size)
