@@ -183,7 +183,7 @@ fi
 %{_docdir}/paxos/examples/
 
 %files -n python%{python3_pkgversion}-paxos
-%doc userspace/docs/programming.md
+%doc userspace/docs/programming.md userspace/docs/python.md
 %{python3_sitelib}/paxos/
 
 %changelog

@@ -64,7 +64,7 @@ guide_quotes_examples() {
 		examples = [squeeze(path.read_text()) for path in pathlib.Path("examples").rglob("*")
 		            if path.suffix in (".c", ".py") or path.name == "Kbuild"]
 		guide = "".join(pathlib.Path(f"docs/{name}.md").read_text()
-		                for name in ("programming", "kernel"))
+		                for name in ("programming", "python", "kernel"))
 		blocks = re.findall(r"(?ms)^```(?:c|python|make)\n(.*?)^```", guide)
 		wrong = [block for block in blocks if not any(squeeze(block) in text for text in examples)]
 		sys.exit("".join(wrong) or not blocks)
@@ -83,5 +83,5 @@ ok "the headers compile as C++11" header_compiles -x c++ -std=c++11
 ok "Python's structures match the header" structures_agree
 ok "counter.c has at most 50 lines" is_short examples/counter.c 50
 ok "counter.py has at most 25 lines" is_short examples/counter.py 25
-ok "the code in programming.md and kernel.md comes from the examples" guide_quotes_examples
+ok "the code in the programming guides comes from the examples" guide_quotes_examples
 finish

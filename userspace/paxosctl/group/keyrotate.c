@@ -93,7 +93,7 @@ static int look(struct rotation *rotation)
 		return code;
 	if (!conf->add.key_file || conf->add.insecure)
 		return conf_fail(conf, EXIT_REFUSED, 0,
-				 "the group does not encrypt yet: see Enable encryption in the operations guide");
+				 "the group does not encrypt yet: see Enable encryption in the security guide");
 	rotation->stage = find_paths(conf, rotation->key_path, rotation->new_path);
 	if (conf->add.next_key_file && rotation->stage == STAGE_SETTLED)
 		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(next_key_file)],

@@ -3,7 +3,7 @@
 
 Subclass StateMachine and pass an instance to Replica, or to paxos.aio.Replica under asyncio.
 Other processes on the host write through a Submitter.
-The guide is /usr/share/doc/paxos/programming.md.
+The guide is /usr/share/doc/paxos/python.md.
 """
 
 from ._blocking import Replica, Submitter
