@@ -11,7 +11,7 @@ with Multi-Paxos. Acknowledged values survive crashes, power failures and
 network partitions, and the log stays available while a majority is up.}
 
 Name:           paxos
-Version:        0.3.0
+Version:        0.4.0
 Release:        1%{?dist}
 Summary:        Replicated log in the Linux kernel
 License:        GPL-2.0-only AND GPL-2.0-only WITH Linux-syscall-note AND LGPL-2.1-only
@@ -187,5 +187,14 @@ fi
 %{python3_sitelib}/paxos/
 
 %changelog
+* Thu Dec 31 2026 paxos.ko maintainers <maintainers@paxos.example> - 0.4.0-1
+- Read upgrade.md first. The log format does not change
+- Add state machines for kernel modules
+- Add paxosctl create, join, key rotate, resize, recover, and backup of a log
+- Health checks fail for a node without progress or a stopped application
+- A tie-breaker keeps the values that only one server has
+- libpaxos trims once the log is about 64 MiB larger than the state
+- Locks: --reset also applies after a stop timeout; add --stop-timeout
+
 * Sat Dec 26 2026 paxos.ko maintainers <maintainers@paxos.example> - 0.3.0-1
 - First RPM packages
