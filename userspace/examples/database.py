@@ -11,12 +11,18 @@ the same request to any host: a client's sequence number takes effect once. Run 
 SQLite and Python on all hosts. Admit only trusted clients, because SQL can exhaust disk and memory.
 deterministic_sql.py lists the SQL that is refused.
 
+A write may add at most a third of the free space on the host that received it; 1 MiB is always
+allowed. An update of existing rows needs their size in the -wal file, and a large sort needs
+temporary files. A host whose disk fills up stops, and continues when restarted with more space.
+
 To rebuild a table, add "foreign_keys": false to the write. Otherwise DROP TABLE runs the ON DELETE
 actions. The foreign keys of all tables are then checked at the end of the write.
 
 A database that release 0.3.0 has written to keeps that release's rules, version 1. They ignore
 foreign keys, and refuse AUTOINCREMENT, dates and random numbers. When all hosts run this program,
-send {"upgrade": true} to one of them. That cannot be undone.
+send {"upgrade": true} to one of them. That cannot be undone. A host that still runs 0.3.0 stops
+with "malformed database schema (if)"; its database is intact, and this program continues from it.
+The read "PRAGMA foreign_key_check" lists old rows that violate a key.
 """
 
 import asyncio

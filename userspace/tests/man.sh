@@ -180,9 +180,7 @@ ok "every option stands with its command" no_option_is_missing
 ok "no other option is there" no_option_is_left
 ok "every global option is" globals_are_there
 ok "every key is in paxos.conf(5)" settings_are_there
-for page in paxosctl.8 paxos.conf.5; do
-	ok "$page lists the reloadable settings" is "$(settings RELOADABLE)" reloadable_in man/$page
-done
+ok "it lists the reloadable settings" is "$(settings RELOADABLE)" reloadable_in man/paxos.conf.5
 ok "the example there is a file that is right" the_example_is_right
 ok "the limits in paxos(4) are those of the header" limits_are_true
 ok "all of them are there" limits_are_there

@@ -50,7 +50,7 @@ before() { # scene [application]
 	tutorial | locks | kernel | quick-start | three-hosts | create-a-group) blank_hosts && hello=2 ;;
 	use-a-file-as-the-disk | run-two-servers-and-a-tie-breaker) blank_hosts ;;
 	# Filling the journals with a key would take four times as much CPU time.
-	enable-encryption | free-journal-space) new_group insecure ;;
+	enable-encryption | trim-the-log) new_group insecure ;;
 	*) $reusable || new_group ;;
 	esac || return
 	case $1 in
@@ -61,8 +61,8 @@ before() { # scene [application]
 		# The last step has the reader move the application's files aside.
 		damage_disks && on_each "2 3" 'stop_application && rm -rf /srv/data' ;;
 	read-the-status) on_each "2 3" 'paxosctl down kv' && sleep 4 ;;
-	free-journal-space) fill_journals ;;
-	bring-back-a-node-that-needs-a-snapshot) trim_without_host3 && sleep 4 ;;
+	trim-the-log) fill_journals ;;
+	install-a-snapshot) trim_without_host3 && sleep 4 ;;
 	rotate-the-key) old_key=$(key_id) ;;
 	esac
 }
@@ -141,7 +141,8 @@ after() { # scene
 		works "1 2 3" && on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
-	free-journal-space) propose_hello && works "1 2 3" && reusable=true ;;
+	trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
+	install-a-snapshot) works "1 2 3" ;;	# trimmed and without a key, so not reusable
 	back-up) works "1 2 3" && restore_backup ;;
 	read-the-status) on_each "2 3" 'paxosctl up kv' && works "1 2 3" ;;
 	monitor-a-group)
