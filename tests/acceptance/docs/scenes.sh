@@ -47,7 +47,7 @@ before() { # scene [application]
 	[ "${2-}" = "$application" ] || reusable=false
 	application=${2-}
 	case $1 in
-	tutorial | locks | kernel | quick-start | three-hosts | create-a-group) blank_hosts && hello=2 ;;
+	tutorial | locks | kernel | create-a-group) blank_hosts && hello=2 ;;
 	use-a-file-as-the-disk | run-two-servers-and-a-tie-breaker) blank_hosts ;;
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | trim-the-log) new_group insecure ;;
@@ -119,7 +119,7 @@ needs_kernel_setting() {
 after() { # scene
 	reusable=false
 	case $1 in
-	tutorial | quick-start)
+	tutorial)
 		[ "$(on 1 'paxosctl -b group list; losetup -a | grep -v ext4.img
 			ls /var/lib/paxos; ls')" = etc ] ;;
 	use-a-file-as-the-disk) propose_hello && works "1 2 3" && on 1 'test -f /srv/kv.img' ;;
