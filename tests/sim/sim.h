@@ -180,7 +180,7 @@ struct config {
 	bool outage;			/* locks/: slow disks fill the journals */
 	u32 flap_hours;			/* locks/: hosts flap for that long */
 	bool exclusive;			/* values may use the journal's reserve */
-	bool no_reclaim;		/* as in 7570b97, only a trim by slot count frees space */
+	bool no_reclaim;		/* as in 0.2.0, only a trim by slot count frees space */
 };
 
 struct part {

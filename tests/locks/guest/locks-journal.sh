@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# A lock group frees its journal space by itself.  It needs the modules of 7570b97 in /released.
+# A lock group frees its journal space by itself.  It needs the modules of 0.2.0 in /released.
 # In mode basic each barrier writes a block and chooses no slot, as a failed election does.
 
 . ./locks/locks-lib.sh
@@ -58,9 +58,9 @@ scenario "a holder outlives many journals, and a host that was away then takes o
 	trims_under_pressure
 scenario "space is reclaimed while no checkpoint can be written" outlasts_an_outage
 
-begin "7570b97"
+begin "version 0.2.0"
 ok "its modules load" load /released
-begin_locks "a full journal of 7570b97" --mode basic
+begin_locks "a full journal of 0.2.0" --mode basic
 settled=
 scenario "the journals fill up" fills_up
 scenario "status advises no command that a lock group refuses" gives_usable_advice

@@ -336,7 +336,7 @@ void host_watch(struct sim *sim, u32 index)
 		boot(host, node);
 	if (sim->config.frozen_clocks && node->paused != host->frozen)
 		freeze(host, node->paused);
-	/* 7570b97 did not trim for space. */
+	/* Version 0.2.0 did not trim for space. */
 	if (sim->config.no_reclaim)
 		host->driver->link.trim = host->driver->sm->checkpoints.previous.base;
 	if (is_answered(host, host->barrier))

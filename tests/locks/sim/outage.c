@@ -126,7 +126,7 @@ static u32 nodes_where(struct sim *sim, bool (*test)(const struct paxos_ring *ri
 
 /*
  * The disks are slow, or each leader is cut off.  In half of the runs, space is handled as in
- * 7570b97 until the outage is over and the hosts are upgraded.
+ * version 0.2.0 until the outage is over and the hosts are upgraded.
  */
 void outage_fill_journals(struct sim *sim)
 {
