@@ -4,11 +4,11 @@
 # Tiers of the locks.  tests/locks/README.md describes them.
 
 add_tiers check locks:60
-add_tiers lab locks-long:900 locks-recipes:790 locks-upgrade:440 locks-mutants:340 \
+add_tiers lab locks-long:900 locks-units:850 locks-recipes:790 locks-upgrade:440 locks-mutants:340 \
 	locks-takeovers:310 locks-nginx:250 locks-faults:200 locks-simulator:120
 [ -z "${LONG-}" ] || add_tiers lab locks-debug:7000 locks-keepalived:1200
 need history locks-upgrade
-need root locks-recipes locks-nginx locks-keepalived
+need root locks-recipes locks-nginx locks-units locks-keepalived
 background_tiers+=(locks-simulator)
 
 lock_parts="locks locks-checks locks-fencing locks-rights locks-calls locks-groups locks-expiry"
@@ -17,6 +17,7 @@ lock_parts+=" locks-turns locks-escapes locks-holders"
 tier_locks() { in_guest stock full 900 locks-quick --virtual-time; }
 tier_locks-faults() { in_guest stock "$(sized full long)" 7200 locks-faults --virtual-time; }
 tier_locks-nginx() { with_module stock tests/locks/system/from-keepalived; }
+tier_locks-units() { with_module stock tests/locks/system/packaged-units; }
 tier_locks-mutants() { tests/locks/mutants/run; }
 tier_locks-debug() { selftests debug small 7200 "$lock_parts locks-realtime teardown" --cpus 2; }
 

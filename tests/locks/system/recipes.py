@@ -17,6 +17,7 @@ from systemd_hosts import HOSTS, Hosts, others, perform  # noqa: E402
 # Jobs that a change of date would start.
 MASKED = ("apt-daily.timer", "apt-daily-upgrade.timer", "dpkg-db-backup.timer", "e2scrub_all.timer",
           "e2scrub_reap.service", "fstrim.timer", "getty.target")
+SERVER_PACKAGES = "keepalived nginx curl procps haproxy"
 
 
 class RecipeHosts(Hosts):
@@ -40,12 +41,23 @@ class RecipeHosts(Hosts):
             after_each(command.text)
 
 
+def disable_servers(root):
+    """The tie-breaker runs none of SERVER_PACKAGES."""
+    for name in "nginx", "keepalived", "haproxy":
+        (root / f"etc/systemd/system/multi-user.target.wants/{name}.service").unlink()
+
+
 def make_image(work, module, customize, packages):
     root, image = work / "root", work / "image"
     tool("env", f"PACKAGES={packages}", ROOT / "tests/system/debian-root", root,
          f"{module}/paxos.ko", f"{module}/paxos_lock.ko")
     for unit in MASKED:
         (root / "etc/systemd/system" / unit).symlink_to("/dev/null")
+    # Every daemon-reload runs the generators, which takes many seconds on an emulated CPU.
+    (root / "etc/systemd/system-generators").mkdir(exist_ok=True)
+    for generator in (root / "usr/lib/systemd/system-generators").iterdir():
+        if "sysv" not in generator.name:
+            (root / "etc/systemd/system-generators" / generator.name).symlink_to("/dev/null")
     customize(root)
     tool("/sbin/mkfs.ext4", "-q", "-d", root, image, "600M")
     return image
