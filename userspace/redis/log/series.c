@@ -9,6 +9,9 @@
  * from a snapshot that was saved after a switch to its own.
  *
  * Any server can execute a switch, so a switch can be undone until the new series has written.
+ *
+ * The proposer of a forced switch has executed entries of another series.  Its data is then the
+ * group's, so all other hosts stop before that switch.
  */
 #include <stdio.h>
 
@@ -25,19 +28,28 @@
 
 struct series series;
 
-/* The entry that this server has refused. */
-static struct {
+/* An entry that this server must not execute. */
+struct obstacle {
 	uint64_t slot;
-	uint32_t series;	/* that executes it */
-} stop;
+	uint32_t series;	/* that executes it; 0: there is no obstacle */
+	bool forced;		/* it is a forced switch */
+};
+
+static struct obstacle stop;
+
+/* Not replicated, but saved with the data that it has affected. */
+static struct force {
+	uint64_t token;		/* of this host's forced switch; 0: none is pending */
+	uint64_t through;	/* the end of the log when the administrator asked for it */
+} force;
 
 /* The rest of this entry is skipped, because series_admits() has judged it before its switch. */
 static uint64_t switched;
 
 struct change {
-	uint32_t from, to, flags;
+	uint32_t from, to;
 	uint64_t applied;	/* by its proposer */
-	uint64_t origin;
+	uint64_t token;		/* 0 unless it is forced */
 };
 
 /* An operation of earlier rules names none, and is for the group's. */
@@ -51,41 +63,52 @@ static struct change read_change(uint32_t operation, struct reader *reader)
 	struct change change = { .from = series_of(operation) };
 
 	change.to = read_u32(reader);
-	change.flags = read_u32(reader);
 	change.applied = read_u64(reader);
-	change.origin = read_u64(reader);
+	change.token = read_u64(reader);
 	if (reader->bad)
 		change.to = 0;
 	return change;
 }
 
-/* A server of another series may take over only if it has every write. */
+/*
+ * A server of another series may take over only if it has every write.  A forced switch must also
+ * know of the previous switch, because it may be a repetition, which nobody could get past.
+ */
 static bool takes_effect(const struct change *change)
 {
-	return change->to && (change->from == series.group || change->applied >= series.written);
+	if (!change->to || (change->token && change->applied < series.since))
+		return false;
+	return change->from == series.group || change->applied >= series.written;
 }
 
-/* The series whose snapshot this host needs instead of executing the operation, or 0. */
-static uint32_t obstacle_in(struct reader operation)
+static struct obstacle obstacle_in(struct reader operation)
 {
 	uint32_t word = read_u32(&operation), its = series_of(word);
 	struct change change;
 
-	if ((word & OPERATION_KIND) != OPERATION_SWITCH)
-		return its != version_series() && (its == series.group || !series.group) ? its : 0;
+	if ((word & OPERATION_KIND) != OPERATION_SWITCH) {
+		bool executed = its == series.group || !series.group;
+
+		if (executed && its != version_series() && !force.token)
+			return (struct obstacle){ .series = its };
+		return (struct obstacle){ 0 };
+	}
 	change = read_change(word, &operation);
-	return change.flags & SWITCH_FORCED && takes_effect(&change) ? change.to : 0;
+	if (change.token && change.token != force.token && takes_effect(&change) &&
+	    run.slot >= force.through)
+		return (struct obstacle){ .series = change.to, .forced = true };
+	return (struct obstacle){ 0 };
 }
 
 /* The first part begins with the length of the operation. */
-static uint32_t obstacle_in_first_part(struct reader part)
+static struct obstacle obstacle_in_first_part(struct reader part)
 {
 	read_u32(&part);
 	return obstacle_in(part);
 }
 
 /* The last part of a long operation to arrive is its first, or finds that one stored. */
-static uint32_t obstacle_in_part(const struct entry_head *head, struct reader part)
+static struct obstacle obstacle_in_part(const struct entry_head *head, struct reader part)
 {
 	if (!head->part)
 		return obstacle_in_first_part(part);
@@ -95,43 +118,61 @@ static uint32_t obstacle_in_part(const struct entry_head *head, struct reader pa
 			return obstacle_in_first_part((struct reader){
 				.at = value->part[0].data, .left = value->part[0].size,
 			});
-	return 0;
+	return (struct obstacle){ 0 };
 }
 
-static uint32_t find_obstacle(const void *value, size_t size)
+static struct obstacle find_obstacle(const void *value, size_t size)
 {
 	struct reader reader = { .at = value, .left = size }, operation = { 0 };
+	struct obstacle obstacle = { 0 };
 	struct entry_head head;
-	uint32_t obstacle = 0;
 
-	if (series.forcing || !entry_is_ours(value, size, &head))
-		return 0;
+	if (!entry_is_ours(value, size, &head))
+		return obstacle;
 	read_bytes(&reader, ENTRY_HEAD_BYTES);
 	if (head.kind == ENTRY_PART)
 		return obstacle_in_part(&head, reader);
-	while (!obstacle && reader.left && !reader.bad) {
+	while (!obstacle.series && reader.left && !reader.bad) {
 		operation.at = (const unsigned char *)read_block(&reader, &operation.left);
-		obstacle = operation.at ? obstacle_in(operation) : 0;
+		if (operation.at)
+			obstacle = obstacle_in(operation);
 	}
 	return obstacle;
 }
 
 bool series_stopped(void)
 {
-	return stop.slot == run.slot + 1 && !series.forcing;
+	return stop.slot == run.slot + 1;
+}
+
+bool series_overruled(void)
+{
+	return series_stopped() && stop.forced;
+}
+
+bool series_forcing(void)
+{
+	return force.token;
+}
+
+void series_force(uint64_t through)
+{
+	force = (struct force){ .token = write_outbox.origin + run.slot, .through = through };
+	stop.slot = 0;
 }
 
 bool series_admits(uint64_t slot, const void *value, size_t size)
 {
-	uint32_t obstacle;
+	struct obstacle obstacle;
 
 	if (series_stopped() && slot > stop.slot)
 		return false;
 	obstacle = find_obstacle(value, size);
-	if (!obstacle)
+	if (!obstacle.series)
 		return true;
+	stop = obstacle;
 	stop.slot = slot;
-	stop.series = obstacle;
+	force = (struct force){ 0 };
 	redis.log(call_ctx, "warning", "paxos: stopping before slot %llu: %s",
 		  (unsigned long long)slot, series_reason());
 	away_hold();
@@ -148,7 +189,7 @@ bool series_begin(uint32_t operation)
 	} else if (its != series.group || switched == run.entries) {
 		return false;
 	}
-	if (its && its != version_series() && !series.forcing)
+	if (its && its != version_series() && !force.token)
 		run_stop("is for the server series %s", version_series_name(its).text);
 	series.written = run.slot;
 	return true;
@@ -160,9 +201,8 @@ void series_propose(struct client *client, uint32_t to)
 
 	bytes_put_u32(&operation, OPERATION_SWITCH);
 	bytes_put_u32(&operation, to);
-	bytes_put_u32(&operation, series.forcing ? SWITCH_FORCED : 0);
 	bytes_put_u64(&operation, run_applied());
-	bytes_put_u64(&operation, write_outbox.origin);
+	bytes_put_u64(&operation, force.token);
 	write_now(client, &operation);
 }
 
@@ -174,7 +214,9 @@ void series_run_switch(struct client *client, uint32_t operation, struct reader 
 		client_refuse(client, "TRYAGAIN nothing was changed: another host has switched");
 		return;
 	}
-	if (change.to != series.group || change.flags & SWITCH_FORCED) {
+	if (change.token == force.token)
+		force = (struct force){ 0 };
+	if (change.to != series.group || change.token) {
 		series.group = change.to;
 		series.since = run.slot;
 		switched = run.entries;
@@ -182,8 +224,6 @@ void series_run_switch(struct client *client, uint32_t operation, struct reader 
 			  version_series_name(change.to).text, (unsigned long long)run.slot);
 		switch_announce();
 	}
-	if (change.flags & SWITCH_FORCED && change.origin == write_outbox.origin)
-		series.forcing = false;
 	client_answer_ok(client);
 }
 
@@ -197,7 +237,7 @@ const char *series_reason(void)
 	static char text[160];
 	uint32_t needed = series_stopped() ? stop.series : series.group;
 
-	if (series.forcing)
+	if (force.token)
 		return "this server is replaying the log for a forced switch";
 	if (!needed || (needed == version_series() && !series_stopped()))
 		return NULL;
@@ -214,7 +254,8 @@ static void save(struct bytes *bytes)
 	bytes_put_u32(bytes, series.group);
 	bytes_put_u64(bytes, series.since);
 	bytes_put_u64(bytes, series.written);
-	bytes_put_u32(bytes, series.forcing);
+	bytes_put_u64(bytes, force.token);
+	bytes_put_u64(bytes, force.through);
 }
 
 static void load(struct reader *reader)
@@ -222,7 +263,8 @@ static void load(struct reader *reader)
 	series.group = read_u32(reader);
 	series.since = read_u64(reader);
 	series.written = read_u64(reader);
-	series.forcing = read_u32(reader);
+	force.token = read_u64(reader);
+	force.through = read_u64(reader);
 	stop.slot = 0;
 }
 

@@ -6,16 +6,11 @@
 #include "../clients/client.h"
 #include "../server/bytes.h"
 
-enum {
-	SWITCH_FORCED = 1,	/* its proposer has executed entries of another series */
-};
-
 /* The replicated state. */
 extern struct series {
 	uint32_t group;		/* as version_series() returns it; 0 before rules 4 */
 	uint64_t since;		/* the slot that selected it */
 	uint64_t written;	/* the last slot with an operation other than a switch */
-	bool forcing;		/* not replicated: this host executes the entries of any series */
 } series;
 
 void series_open(void);
@@ -27,9 +22,15 @@ bool series_begin(uint32_t operation);
 void series_propose(struct client *client, uint32_t to);
 void series_run_switch(struct client *client, uint32_t operation, struct reader *reader);
 
+/* Executes the entries of any series, up to a forced switch.  The log ends at @through. */
+void series_force(uint64_t through);
+bool series_forcing(void);
+
 /* True while the next entry is not for this server. */
 bool series_stopped(void);
-/* Then a snapshot of this slot or a later one would let it continue; 0 if none is known. */
+/* That entry is a forced switch, so this host may have the only data with the original results. */
+bool series_overruled(void);
+/* While it is stopped, the slot of the earliest snapshot that is worth fetching; or 0. */
 uint64_t series_floor(void);
 /* NULL, or why this host stands by instead of serving. */
 const char *series_reason(void);

@@ -6,6 +6,9 @@
  * What the peers announce only decides when to propose a switch or to fetch a snapshot.  The log
  * decides who executes an entry: see series.c.
  */
+#include <sys/param.h>
+
+#include "../../lib/health.h"
 #include "../clients/command.h"
 #include "../server/call.h"
 #include "../server/clock.h"
@@ -78,7 +81,7 @@ unsigned int switch_node_of_other_version(void)
 
 void switch_announce(void)
 {
-	bool usable = guard_verified() && !series.forcing;
+	bool usable = guard_verified() && !series_forcing();
 	struct bytes message = { 0 };
 
 	bytes_put_u32(&message, MAGIC);
@@ -130,7 +133,7 @@ static void take_over_if_due(const struct log_status *status)
 	if (!series_reason() || !log_following() || !status->ready || run.slot < status->chosen ||
 	    clock_steady_ms() < takeover.next_ms)
 		return;
-	if (!takeover.requested && !series.forcing && !all_have_own_series(&status->kernel))
+	if (!takeover.requested && !series_forcing() && !all_have_own_series(&status->kernel))
 		return;
 	takeover.next_ms = clock_steady_ms() + RETRY_MS;
 	series_propose(NULL, version_series());
@@ -175,6 +178,8 @@ static int hand_over(struct redis_ctx *ctx, const struct redis_string *name)
 /* On a host that stands by.  The reply does not wait, because such a host closes connections. */
 static int take_over(struct redis_ctx *ctx, bool force)
 {
+	struct log_status status;
+
 	if (!series_stopped()) {
 		takeover.requested = true;
 		return redis.answer_status(ctx, "OK");
@@ -191,7 +196,8 @@ static int take_over(struct redis_ctx *ctx, bool force)
 					  "ERR paxos: this host lacks later writes: start a server of the log's series, or see FORCE in paxos-redis(7)");
 	redis.log(ctx, "warning", "paxos: executing the entries of another series from slot %llu",
 		  (unsigned long long)run.slot + 1);
-	series.forcing = true;
+	log_status(&status);
+	series_force(MAX(health_log_end(&status.kernel), run.slot + 1));
 	away_continue();
 	return redis.answer_status(ctx, "OK");
 }

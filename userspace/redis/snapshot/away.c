@@ -166,7 +166,8 @@ static bool replace_files(const struct incoming *fetched)
 			  (!memcmp(own->id, fetched->source.id, sizeof(own->id)) &&
 			   memcmp(own->id, own->cluster, sizeof(own->id)));
 
-	if (!superseded && (!snapshot_rescue() || !snapshot_keep(snapshot_file())))
+	if ((!superseded || series_overruled()) &&
+	    (!snapshot_rescue() || !snapshot_keep(snapshot_file())))
 		return false;
 	return trial_keep_previous() && !rename(fetched->file, snapshot_file()) &&
 	       snapshot_sync() && (!fetched->snap || tail_install(fetched->snap, fetched->tail));

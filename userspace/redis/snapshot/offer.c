@@ -44,7 +44,7 @@ static struct {
 
 static bool may_offer(void)
 {
-	return guard_verified() && !away() && !series.forcing && source_of_data()->has_id;
+	return guard_verified() && !away() && !series_forcing() && source_of_data()->has_id;
 }
 
 void offer_withdraw(void)
