@@ -5,10 +5,14 @@
  *
  * What the peers announce only decides when to propose a switch or to fetch a snapshot.  The log
  * decides who executes an entry: see series.c.
+ *
+ * A host that stands by cannot save the later slots, so it frees its journal with the snapshots of
+ * its peers.  Otherwise its node would stop voting, and two such nodes could not commit the switch.
  */
 #include <sys/param.h>
 
 #include "../../lib/health.h"
+#include "../../lib/snapshot/space.h"
 #include "../clients/command.h"
 #include "../server/call.h"
 #include "../server/clock.h"
@@ -16,6 +20,7 @@
 #include "../server/version.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
+#include "../snapshot/saving.h"
 #include "log.h"
 #include "peers.h"
 #include "rules.h"
@@ -41,6 +46,9 @@ static struct {
 	int64_t next_ms;
 } takeover;
 
+/* A host that stands by needs a snapshot of this slot to trim its log. */
+static uint64_t trim_goal;
+
 static bool runs(const struct member *member)
 {
 	return member && member->node && clock_steady_ms() - member->heard_ms < HEARD_MS;
@@ -59,6 +67,10 @@ uint64_t switch_slot_after(uint64_t slot)
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (runs(member) && member->group == version_series() && member->since > slot)
 			return member->since;
+	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
+		if (runs(member) && trim_goal > slot && member->slot >= trim_goal &&
+		    version_is_readable(member->rdb_version, version_of_server()))
+			return trim_goal;
 	return 0;
 }
 
@@ -139,6 +151,16 @@ static void take_over_if_due(const struct log_status *status)
 	series_propose(NULL, version_series());
 }
 
+/* A transfer could never reach a goal that moves. */
+static void update_trim_goal(const struct log_status *status)
+{
+	if (away())
+		return;
+	trim_goal = space_goal(saving_space(), LOG_CLAIM_NAME, &status->kernel, status->chosen, 0);
+	if (status->needs_snapshot)
+		trim_goal = MAX(status->snapshot, run.slot + 1);
+}
+
 static void tick(struct redis_ctx *ctx, void *user)
 {
 	struct log_status status;
@@ -147,6 +169,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 		for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 			if (!peers_include(&status.kernel, member->node))
 				member->node = 0;
+		update_trim_goal(&status);
 		take_over_if_due(&status);
 	}
 	switch_announce();

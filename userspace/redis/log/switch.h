@@ -8,7 +8,10 @@
 void switch_open(void);
 /* Tells the peers this server's version and position. */
 void switch_announce(void);
-/* The slot of a switch to this server's series that a peer has applied, if after @slot; or 0. */
+/*
+ * A slot after @slot of which a running peer can supply a snapshot: that of a switch to this
+ * server's series, or else one that frees the journal.  0 if there is none.
+ */
 uint64_t switch_slot_after(uint64_t slot);
 /* A running peer whose server has another series, or 0. */
 unsigned int switch_node_of_other_series(void);
