@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "../clients/command.h"
-#include "../failover/report.h"
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "invalid.h"
@@ -25,6 +24,8 @@
 
 static struct invalid {
 	bool marked;
+	bool rotated;		/* the first copy is not that of an earlier repair */
+	bool written;		/* the marker */
 	bool keep;
 	bool saving;
 	uint64_t unsaved;	/* the inode that this save replaces */
@@ -56,7 +57,13 @@ void invalid_open(void)
 
 	if (!file && errno == ENOENT)
 		return;
-	invalid = (struct invalid){ .marked = true, .keep = true, .why = "the data is invalid" };
+	invalid = (struct invalid){
+		.marked = true,
+		.rotated = true,
+		.written = true,
+		.keep = true,
+		.why = "the data is invalid",
+	};
 	read_line(file, line, sizeof(line));
 	read_line(file, invalid.nodes, sizeof(invalid.nodes));
 	read_line(file, invalid.why, sizeof(invalid.why));
@@ -99,7 +106,7 @@ unsigned int invalid_copies(void)
 }
 
 /* Frees the first name, and overwrites nothing. */
-static void rotate_copies(void)
+static bool rotate_copies(void)
 {
 	char from[PATH_MAX], to[PATH_MAX];
 	unsigned int unused = 1;
@@ -108,7 +115,15 @@ static void rotate_copies(void)
 		unused++;
 	for (; unused > 1; unused--)
 		if (rename(copy_path(from, unused - 1), copy_path(to, unused)))
-			return;
+			return false;
+	return true;
+}
+
+static bool record(void)
+{
+	invalid.rotated = invalid.rotated || rotate_copies();
+	invalid.written = invalid.written || (invalid.rotated && write_marker());
+	return invalid.written;
 }
 
 static bool move_aside(void)
@@ -127,10 +142,9 @@ void invalid_mark(const char *why, uint64_t slot, const char *trusted)
 {
 	struct invalid before = invalid;
 
-	if (!before.marked)
-		rotate_copies();
 	invalid = (struct invalid){
 		.marked = true,
+		.rotated = before.rotated,
 		.keep = !before.marked || before.keep,
 		.saving = before.saving,
 		.unsaved = before.unsaved,
@@ -138,14 +152,7 @@ void invalid_mark(const char *why, uint64_t slot, const char *trusted)
 	};
 	snprintf(invalid.why, sizeof(invalid.why), "%s", why);
 	snprintf(invalid.nodes, sizeof(invalid.nodes), "%s", trusted);
-	if (write_marker())
-		return;
-	redis.log(NULL, "warning", "paxos: %s, and %s" MARKER " cannot be written: %m; exiting",
-		  why, snapshot_file());
-	if (invalid.keep)
-		move_aside();
-	report_fatal(0, why);
-	exit(1);
+	record();
 }
 
 const char *invalid_reason(void)
@@ -182,10 +189,18 @@ static bool wait_because(const char *why)
 
 bool invalid_preserve(void)
 {
-	if (!invalid.keep || has_copy(1))
+	if (!invalid.marked)
 		return true;
-	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD ||
-	    clock_steady_ms() < invalid.again_ms)
+	if (clock_steady_ms() < invalid.again_ms)
+		return false;
+	/* An exit would discard the only copy of the data. */
+	if (!record())
+		return wait_because("the repair waits, because Redis's directory cannot be written: check its free space");
+	if (!invalid.keep || has_copy(1)) {
+		invalid.obstacle = NULL;
+		return true;
+	}
+	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD)
 		return false;
 	if (invalid_copies() >= COPIES_MAX)
 		return wait_because("the repair waits: move some of the files *.diverged-* out of Redis's directory");

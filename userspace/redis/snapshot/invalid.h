@@ -9,7 +9,7 @@
 
 /* Reads the marker that an earlier process has left. */
 void invalid_open(void);
-/* Marks the data as invalid, durably.  @trusted lists the nodes that may replace it. */
+/* Marks the data as invalid, durably if possible.  @trusted lists the allowed sources. */
 void invalid_mark(const char *why, uint64_t slot, const char *trusted);
 /* NULL if the data is not marked. */
 const char *invalid_reason(void);
