@@ -6,6 +6,9 @@
  *
  * Server versions format numbers differently, so only hosts with the same version are compared.
  * While versions differ, a majority may merely share a version, so nothing is repaired.
+ *
+ * Each host reports its digests of the last disputed check to the group, until its data is
+ * replaced.  paxosctl compares those reports, so it shows a difference that nothing has repaired.
  */
 #include <stdio.h>
 
@@ -19,6 +22,7 @@
 #include "../server/clock.h"
 #include "../snapshot/away.h"
 #include "../snapshot/invalid.h"
+#include "results.h"
 #include "vote.h"
 
 #define MAGIC 0x31445850	/* "PXD1" */
@@ -51,6 +55,7 @@ struct round {
 static struct {
 	struct round round[ROUNDS];
 	unsigned int last;
+	struct dispute dispute;
 } poll;
 
 static struct {
@@ -95,7 +100,12 @@ void vote_repeat(void)
 
 void vote_forget(void)
 {
-	memset(poll.round, 0, sizeof(poll.round));
+	memset(&poll, 0, sizeof(poll));
+}
+
+struct dispute vote_dispute(void)
+{
+	return poll.dispute;
 }
 
 static void alert(struct round *round, const struct vote *vote)
@@ -107,6 +117,10 @@ static void alert(struct round *round, const struct vote *vote)
 		 vote->node, (unsigned long long)round->slot);
 	report.disputed += !round->disputed;
 	round->disputed = true;
+	if (round->own.has_results && round->slot > poll.dispute.slot)
+		poll.dispute = (struct dispute){
+			round->slot, results_chain(round->own.data, round->own.results)
+		};
 	if (report.alert_ms && now - report.alert_ms < ALERT_MS)
 		return;
 	report.alert_ms = now;
@@ -125,6 +139,7 @@ static void replace(uint64_t slot, const char *trusted)
 	report.repairs++;
 	vote_forget();
 	away_replace("this host's data has diverged", slot, trusted);
+	switch_announce();
 }
 
 static void repair(const struct round *round, const struct digests *majority)
@@ -218,6 +233,10 @@ static int resync(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return answer_errorf(ctx,
 				     "ERR paxos: node %u has another server version: install the same one on all hosts first",
 				     switch_node_of_other_version());
+	if (switch_lacks_data(&status.kernel, node))
+		return answer_errorf(ctx,
+				     "ERR paxos: node %lld has no running server with valid data: name one that has",
+				     node);
 	sprintf(trusted, " %u ", (uint16_t)node);
 	replace(run.slot, trusted);
 	return redis.answer_status(ctx, "OK");

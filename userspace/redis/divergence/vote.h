@@ -11,6 +11,11 @@ struct digests {
 	bool has_results;
 };
 
+struct dispute {
+	uint64_t slot;		/* 0: there was none */
+	uint64_t digest;	/* of this host */
+};
+
 void vote_open(void);
 /* This host has executed the check with the random @token in the current slot. */
 void vote_cast(uint64_t token, const struct digests *digests);
@@ -18,6 +23,8 @@ void vote_cast(uint64_t token, const struct digests *digests);
 void vote_repeat(void);
 /* The data was replaced, so this host's votes are void. */
 void vote_forget(void);
+/* The last check of the current data in which another host differed. */
+struct dispute vote_dispute(void);
 void vote_info(struct redis_info *info);
 
 #endif

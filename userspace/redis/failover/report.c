@@ -7,6 +7,7 @@
 #include "../../lib/clock.h"
 #include "../../lib/log/reporter.h"
 #include "../clients/input.h"
+#include "../divergence/vote.h"
 #include "../log/log.h"
 #include "../log/run.h"
 #include "../snapshot/away.h"
@@ -23,6 +24,8 @@ void report_update(void)
 	struct ipc_report report = {
 		.applied = run.slot,
 		.ready = !why && log_following() && run.slot >= log_ready_slot(),
+		.digest_slot = vote_dispute().slot,
+		.digest = vote_dispute().digest,
 	};
 
 	if (!why)

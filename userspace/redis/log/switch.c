@@ -38,6 +38,7 @@ static struct member {
 	uint32_t series, version, rdb_version;
 	uint32_t group;		/* as of @slot */
 	uint64_t since, slot;
+	bool has_data;
 	int64_t heard_ms;
 } members[PAXOS_NODES_MAX];
 
@@ -91,6 +92,19 @@ unsigned int switch_node_of_other_version(void)
 	return 0;
 }
 
+/* Before rules 4, a member's module may be too old to announce itself. */
+bool switch_lacks_data(const struct ipc_status *status, uint16_t node)
+{
+	const struct member *member = member_of(node);
+
+	if (runs(member))
+		return !member->has_data;
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (status->peer[i].node == node && peers_is_tie_breaker(&status->peer[i]))
+			return true;
+	return rules_version() >= 4;
+}
+
 void switch_announce(void)
 {
 	bool usable = guard_verified() && !series_forcing();
@@ -103,6 +117,7 @@ void switch_announce(void)
 	bytes_put_u32(&message, usable ? series.group : 0);
 	bytes_put_u64(&message, series.since);
 	bytes_put_u64(&message, guard_verified() ? run.slot : 0);
+	bytes_put_u32(&message, guard_verified() && !away());
 	peers_send(0, message.at, message.size);
 	bytes_free(&message);
 }
@@ -120,6 +135,7 @@ static void on_announcement(uint16_t node, const void *message, size_t size)
 	heard.group = read_u32(&reader);
 	heard.since = read_u64(&reader);
 	heard.slot = read_u64(&reader);
+	heard.has_data = read_u32(&reader);
 	if (reader.bad || !member)
 		return;
 	*member = heard;

@@ -3,7 +3,7 @@
 #ifndef PAXOS_REDIS_SWITCH_H
 #define PAXOS_REDIS_SWITCH_H
 
-#include <stdint.h>
+#include "../../lib/ipc.h"
 
 void switch_open(void);
 /* Tells the peers this server's version and position. */
@@ -17,5 +17,7 @@ uint64_t switch_slot_after(uint64_t slot);
 unsigned int switch_node_of_other_series(void);
 /* A member whose server was last known to have another version, even in its last digit; or 0. */
 unsigned int switch_node_of_other_version(void);
+/* True if the peer @node is known to have no server that could supply a snapshot now. */
+bool switch_lacks_data(const struct ipc_status *status, uint16_t node);
 
 #endif

@@ -15,6 +15,7 @@
 #include "../log/read.h"
 #include "../log/run.h"
 #include "../log/series.h"
+#include "../log/switch.h"
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../server/timer.h"
@@ -126,6 +127,7 @@ static void admit(const struct log_status *status)
 		  (unsigned long long)run.slot + 1);
 	if (!away())
 		log_follow(run.slot);
+	switch_announce();
 }
 
 static void examine(const struct log_status *status)
