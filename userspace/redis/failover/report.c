@@ -39,6 +39,12 @@ void report_applying(uint64_t slot, uint32_t operation)
 	reporter_applying(&reporter, slot, operation);
 }
 
+void report_applied(void)
+{
+	if (reporter_slot(reporter.sent.error) == run.slot)
+		report_update();
+}
+
 void report_fatal(uint64_t applied, const char *why)
 {
 	if (getpid() == server)

@@ -10,6 +10,8 @@ void report_open(void);
 void report_update(void);
 /* Precedes each slot, with @operation 0, and then each of its operations. */
 void report_applying(uint64_t slot, uint32_t operation);
+/* Follows each slot, so that a later crash is not blamed on it. */
+void report_applied(void);
 /* The server is about to exit for this reason. */
 void report_fatal(uint64_t applied, const char *why);
 /* Why the journal is full if a server cannot save, and otherwise @why. */

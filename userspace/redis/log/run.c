@@ -187,5 +187,6 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 	replay_end();
 	batch_close(&batch);
 	run.applying = false;
+	report_applied();
 	read_all();
 }
