@@ -72,7 +72,7 @@ static void keep(struct replies *replies, struct redis_reply *reply)
 	size_t size;
 
 	if (!replies->at) {
-		redis.free_reply(reply);
+		call_free(reply);
 		return;
 	}
 	replies->at[replies->count++] = reply;
@@ -106,12 +106,12 @@ static bool run_logged(struct replies *replies, struct reader *reader, uint32_t 
 {
 	while (count) {
 		uint32_t sets = sets_run(reader, count, true);
-		struct redis_reply *reply = sets ? NULL : run_command(reader, replies->resp3);
+		struct redis_reply *reply;
 
-		if (reply)
-			keep(replies, reply);
-		else if (sets)
+		if (sets)
 			replies->count += sets;
+		else if (run_command(reader, replies->at, replies->resp3, &reply))
+			keep(replies, reply);
 		else
 			return false;
 		count -= sets ?: 1;

@@ -76,6 +76,16 @@ static bool parse_sort(struct sort *sort, struct redis_string **argv, int argc)
 	return true;
 }
 
+bool order_only_reads(struct redis_string **argv, int argc)
+{
+	if (!is_word(argv[0], "sort"))
+		return false;
+	for (int i = 2; i < argc; i++)
+		if (is_word(argv[i], "store"))
+			return false;
+	return true;
+}
+
 /* A row of @reply holds the element, its weight, and a value for each GET. */
 static int compare_rows(const void *left, const void *right, void *reply)
 {

@@ -9,5 +9,7 @@ void order_open(void);
 /* Around each operation: SORT ALPHA and Lua's "<" compare bytes, whatever the host's locale. */
 void order_begin(void);
 void order_end(void);
+/* True for SORT without STORE, whose reply can be far larger than the data. */
+bool order_only_reads(struct redis_string **argv, int argc);
 
 #endif

@@ -55,21 +55,28 @@ void run_stop(const char *format, ...)
 	exit(1);
 }
 
-struct redis_reply *run_command(struct reader *reader, bool resp3)
+bool run_command(struct reader *reader, bool awaited, bool resp3, struct redis_reply **reply)
 {
 	const struct command *known;
 	struct entry_command command;
-	struct redis_reply *reply;
+	bool local;
 
+	*reply = NULL;
 	if (!entry_read_command(reader, &command))
-		return NULL;
+		return false;
+	local = run.rules >= 4 && order_only_reads(command.argv, command.argc);
+	if (local && !awaited) {
+		entry_free_command(&command);
+		return true;
+	}
 	known = command_find(command.argv[0]);
-	reply = call_command(CALL_ENTRY, command.database, command.argv, command.argc, resp3);
+	*reply = call_command(CALL_ENTRY, command.database, command.argv, command.argc, resp3);
 	free(command.argv);
-	review_reply(reply);
-	check_note(known, reply);
+	review_reply(*reply);
+	if (!local)
+		check_note(known, *reply);
 	deadline_settle(command.database);
-	return reply;
+	return *reply;
 }
 
 static void run_one(struct client *client, struct reader *reader)
@@ -77,12 +84,13 @@ static void run_one(struct client *client, struct reader *reader)
 	size_t size;
 	const char *rules = read_block(reader, &size);
 	struct redis_reply *reply;
+	bool intact;
 
 	denial_set_client(client ? client->id : 0);
 	access_limit(rules, size);
-	reply = run_command(reader, client && client->resp3);
+	intact = run_command(reader, client, client && client->resp3, &reply);
 	access_unlimit();
-	if (!reply)
+	if (!intact)
 		client_refuse(client, "ERR paxos: the command's log entry is malformed");
 	else if (!waiting_on(client, reply))
 		client_answer(client, reply);

@@ -28,8 +28,11 @@ static inline uint64_t run_applied(void)
 	return run.slot - run.applying;
 }
 
-/* Runs the next command of an operation.  NULL: there is none that is whole. */
-struct redis_reply *run_command(struct reader *reader, bool resp3);
+/*
+ * Runs the next command of an operation; false if it is malformed.  Unless a client has @awaited
+ * the reply, a command that only reads is skipped, and *@reply is NULL.
+ */
+bool run_command(struct reader *reader, bool awaited, bool resp3, struct redis_reply **reply);
 
 /* This host cannot execute the current slot as the others do: logs why, and exits unsaved. */
 void run_stop(const char *format, ...) __attribute__((format(printf, 1, 2), noreturn));
