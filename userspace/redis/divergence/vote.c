@@ -204,7 +204,10 @@ static void on_vote(uint16_t node, const void *message, size_t size)
 	vote.digests.data = read_u64(&reader);
 	vote.digests.results = read_u64(&reader);
 	vote.digests.has_results = flags & FLAG_RESULTS;
-	if (reader.bad || !token || version != (uint32_t)redis.server_version())
+	if (reader.bad || !token)
+		return;
+	switch_note_version(node, version);
+	if (version != (uint32_t)redis.server_version())
 		return;
 	for (struct round *round = poll.round; round < poll.round + ROUNDS; round++) {
 		if (round->token != token)

@@ -9,6 +9,7 @@
 #include "../clients/input.h"
 #include "../divergence/vote.h"
 #include "../log/log.h"
+#include "../log/rules.h"
 #include "../log/run.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
@@ -29,7 +30,7 @@ void report_update(void)
 	};
 
 	if (!why)
-		why = saving_problem()[0] ? saving_problem() : input_problem();
+		why = saving_problem()[0] ? saving_problem() : rules_warning() ?: input_problem();
 	snprintf(report.error, sizeof(report.error), "%s", why ?: "");
 	reporter_update(&reporter, &report, now_us());
 }

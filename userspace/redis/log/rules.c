@@ -11,11 +11,18 @@
  * A new group is finalized to the newest version that all servers support, as soon as every member
  * but a tie-breaker has been heard from.  Every other step ends the possibility of a rollback, so
  * the administrator takes it.
+ *
+ * Before rules 4 nothing can stop a server of another series, because that is how earlier modules
+ * expect an upgrade to be done.  The hosts only warn.
  */
+#include <stdio.h>
+#include <string.h>
+
 #include "../clients/command.h"
 #include "../clients/request.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/host.h"
 #include "../server/timer.h"
 #include "../server/version.h"
 #include "../snapshot/extra.h"
@@ -30,6 +37,7 @@
 #define HELLO_MAGIC 0x31485850	/* "PXH1" */
 #define HELLO_MS 500
 #define HEARD_MS 3000		/* for which a hello counts */
+#define PATIENCE_MS 120000	/* until a group that lacks rules is worth a warning */
 #define ORIGIN_MARK 0xa5c2ull	/* in the top 16 bits */
 
 enum stage {
@@ -58,6 +66,12 @@ static struct {
 	unsigned int version;
 	struct member member[PAXOS_NODES_MAX];
 } rules = { .version = 1 };
+
+static struct {
+	int64_t due_ms;
+	bool advised;
+	char text[PAXOS_REASON_MAX + 1];
+} warning;
 
 unsigned int rules_version(void)
 {
@@ -197,9 +211,47 @@ static void on_hello(uint16_t node, const void *message, size_t size)
 		say_hello(node);
 }
 
+const char *rules_warning(void)
+{
+	return warning.text[0] ? warning.text : NULL;
+}
+
+static const char *find_danger(void)
+{
+	unsigned int other = switch_node_of_other_series(false), silent;
+	struct log_status status;
+
+	if (rules.version < 4 && other)
+		return formatted("node %u has another server series, so the hosts can diverge: install the same one on all hosts, then run PAXOS.FINALIZE 4",
+				 other);
+	if (rules.stage != STAGE_NEW || clock_steady_ms() < warning.due_ms || log_status(&status))
+		return "";
+	silent = take_census(&status.kernel).silent;
+	if (!silent)
+		return "";
+	return formatted("the group keeps rules 1, because no server answers on node %u: check gid-snapshots on both hosts; only if it has no server, run PAXOS.FINALIZE 4 FORCE",
+			 silent);
+}
+
+static void warn(void)
+{
+	const char *danger = find_danger();
+
+	if (danger[0] && strcmp(danger, warning.text))
+		redis.log(call_ctx, "warning", "paxos: %s", danger);
+	snprintf(warning.text, sizeof(warning.text), "%s", danger);
+	if (rules.version >= 4 || warning.advised || clock_steady_ms() < warning.due_ms)
+		return;
+	warning.advised = true;
+	redis.log(call_ctx, "warning",
+		  "paxos: with rules %u, an upgrade of this server to another release series can lose writes: first %s 4",
+		  rules.version, RULES_ADVICE);
+}
+
 static void tick(struct redis_ctx *ctx, void *user)
 {
 	finalize_if_new();
+	warn();
 	if (rules.version < RULES_NEWEST)
 		say_hello(0);
 	timer_start(HELLO_MS, tick, NULL);
@@ -231,10 +283,10 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 		return answer_errorf(ctx,
 				     "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
 				     census.silent);
-	if (version >= 4 && rules.version < 4 && switch_node_of_other_series())
+	if (version >= 4 && rules.version < 4 && switch_node_of_other_series(true))
 		return answer_errorf(ctx,
 				     "ERR paxos: node %u has another server series, and would stop serving: install the same one on all hosts first",
-				     switch_node_of_other_series());
+				     switch_node_of_other_series(true));
 	bytes_put_u32(&operation, OPERATION_COMMAND | flags_of(version));
 	bytes_put_u32(&operation, 0);
 	entry_put_command(&operation, 0, argv, 1);
@@ -271,6 +323,7 @@ void rules_open(void)
 	static struct extra extra = { .name = "paxos-rules", .save = save, .load = load };
 
 	command_add_admin("paxos.finalize", -1, request_finalize, run_finalize);
+	warning.due_ms = clock_steady_ms() + PATIENCE_MS;
 	extra_register(&extra);
 	peers_listen(HELLO_MAGIC, on_hello);
 	timer_start(0, tick, NULL);

@@ -18,6 +18,8 @@ void rules_open(void);
 unsigned int rules_version(void);
 /* True from version 2 on. */
 bool rules_finalized(void);
+/* NULL, or why the group's rules endanger its data now. */
+const char *rules_warning(void);
 /* The flags for a new operation. */
 uint32_t rules_flags(void);
 /* The additional flag for one that needs remaining TTLs. */

@@ -75,10 +75,23 @@ uint64_t switch_slot_after(uint64_t slot)
 	return 0;
 }
 
-unsigned int switch_node_of_other_series(void)
+void switch_note_version(uint16_t node, uint32_t version)
+{
+	struct member *member = member_of(node) ?: member_of(0);
+
+	if (member && !runs(member))
+		*member = (struct member){
+			.node = node,
+			.series = version_series_of(version),
+			.version = version,
+			.heard_ms = clock_steady_ms() - HEARD_MS,
+		};
+}
+
+unsigned int switch_node_of_other_series(bool running)
 {
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
-		if (runs(member) && member->series != version_series())
+		if ((running ? runs(member) : member->node) && member->series != version_series())
 			return member->node;
 	return 0;
 }

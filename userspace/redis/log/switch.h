@@ -13,8 +13,10 @@ void switch_announce(void);
  * server's series, or else one that frees the journal.  0 if there is none.
  */
 uint64_t switch_slot_after(uint64_t slot);
-/* A running peer whose server has another series, or 0. */
-unsigned int switch_node_of_other_series(void);
+/* Modules that announce nothing reveal their server's version number in divergence checks. */
+void switch_note_version(uint16_t node, uint32_t version);
+/* A peer whose server was last known to have another series, and is @running if asked; or 0. */
+unsigned int switch_node_of_other_series(bool running);
 /* A member whose server was last known to have another version, even in its last digit; or 0. */
 unsigned int switch_node_of_other_version(void);
 /* True if the peer @node is known to have no server that could supply a snapshot now. */

@@ -19,9 +19,14 @@ bool version_is_supported(void)
 	return redis.server_version() <= (redis.valkey ? NEWEST_VALKEY : NEWEST_REDIS);
 }
 
+uint32_t version_series_of(uint32_t version)
+{
+	return (redis.valkey ? SERIES_VALKEY : 0) | version >> 8;
+}
+
 uint32_t version_series(void)
 {
-	return (redis.valkey ? SERIES_VALKEY : 0) | redis.server_version() >> 8;
+	return version_series_of(redis.server_version());
 }
 
 struct series_name version_series_name(uint32_t series)

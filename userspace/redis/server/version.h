@@ -17,6 +17,8 @@ struct series_name {
 
 /* This server's product and the first two numbers of its version, in 16 bits. */
 uint32_t version_series(void);
+/* The same for another version of this server's product. */
+uint32_t version_series_of(uint32_t version);
 /* Such as "redis-7.0"; empty for 0. */
 struct series_name version_series_name(uint32_t series);
 /* False if the server is from a later release series than any that was reviewed and tested. */
