@@ -5,7 +5,7 @@
 
 add_tiers check redis:180 redis-kernel:200
 add_tiers lab redis-suites:500 redis-transfer:340 redis-servers:200 redis-clients:330 \
-	redis-faults:250 redis-powercuts:360 redis-scale:100
+	redis-faults:250 redis-powercuts:360 redis-scale:100 redis-containment:400
 [ -z "${LONG-}" ] || add_tiers lab redis-speed:1000
 need history redis-transfer redis-servers
 need root redis-servers redis-suites
@@ -63,6 +63,23 @@ tier_redis-transfer() {
 		"redis-failover redis-lag redis-released redis-transfer" --virtual-time \
 		--file $key:/ --file "$conf/redis.conf:/" --file userspace/redis/paxos.conf:/ \
 		--file "$tools/redis/paxos.so:/released/" --file "$module/paxos.ko:/released/"
+}
+
+# The newest servers find their libraries by their own path.
+tier_redis-containment() {
+	local product directory clock=userspace/redis/build/wrongclock.so files=()
+	cc -shared -fPIC -o $clock tests/redis/lib/wrongclock.c || return
+	for product in redis valkey; do
+		if directory=$(tests/redis/lib/server.sh $product-newest); then
+			files+=(--file "$directory/conda/bin/$product-server:/$product/bin/redis-server"
+				--file "$directory/conda/lib/libssl.so.3:/$product/lib/"
+				--file "$directory/conda/lib/libcrypto.so.3:/$product/lib/")
+		else
+			[ $? = 77 ] || return
+		fi
+	done
+	redis_selftests lab 3600 "redis-containment redis-switch" --virtual-time --file $clock:/ \
+		"${files[@]}"
 }
 
 redis_program() { # a server that lib/server.sh provides

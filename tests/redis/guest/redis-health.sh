@@ -81,8 +81,7 @@ advice_revives_the_group() {
 }
 
 begin_redis "two servers and a tie-breaker"
-ok "the new group gets the current rules" eval 'format_group && start_node 1 3 && start_node 2 3 &&
-	options="--leader never" start_node 3 3 && is_well 3 && serve 1 && serve 2 &&
+ok "the new group gets the current rules" eval 'servers="1 2" && group_for_servers && serve_all &&
 	comes_true 20 is 4 about 1 rules_version && writes 1'
 ok "status names an entry that crashes both servers" crash_is_named
 ok "its advice revives them" advice_revives_the_group

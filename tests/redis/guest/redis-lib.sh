@@ -10,6 +10,7 @@ options="--gid $redis_users --gid-snapshots"
 # To be trimmed as soon as there is a snapshot: tests want a log that does not reach back.
 keep=0
 redis_module=/paxos.so
+servers="1 2 3"
 
 launch() { # node [command...]: starts its server, by that command
 	local node=$1 home=/tmp/redis$1
@@ -33,7 +34,7 @@ serve() { # like launch, and waits until the server replies
 
 serve_all() {
 	local i
-	for i in 1 2 3; do serve $i || return; done
+	for i in $servers; do serve "$i" || return; done
 }
 
 rc() { # node command...
@@ -91,6 +92,13 @@ format_group() {
 
 fresh_group() { format_group && start_cluster 3; }
 
+# The same with a tie-breaker on host 3, unless that is among the servers.
+group_for_servers() {
+	local third=$options
+	[[ $servers = *3* ]] || third="--leader never"
+	format_group && start_node 1 3 && start_node 2 3 && options=$third start_node 3 3 && is_well 3
+}
+
 redis_log() { grep paxos: "/tmp/redis$1/log" | grep -v 'skipping slot' | tail -n 10; }
 
 redis_logged() { # node text
@@ -116,10 +124,10 @@ rejects_backup() {
 
 # After a read that sees all that was answered, no host has anything else.
 same_data() {
-	local first
+	local first i
 	rc 1 paxos.digest && first=$(digest_of 1) && echo "node 1: $first" &&
-		[[ $first =~ paxos_digest:[0-9a-f]{40} && $first =~ paxos_digest_slot:[1-9] ]] &&
-		comes_true 30 is "$first" digest_of 2 && comes_true 30 is "$first" digest_of 3
+		[[ $first =~ paxos_digest:[0-9a-f]{40} && $first =~ paxos_digest_slot:[1-9] ]] || return
+	for i in ${servers#1}; do comes_true 30 is "$first" digest_of "$i" || return; done
 }
 
 digest_of() { rc "$1" info paxos | grep -E '^paxos_digest(_slot)?:'; } # node
