@@ -150,4 +150,15 @@ warns_of_missing_server() {
 
 begin_redis "a third host that was not made a tie-breaker"
 ok "status says why the group lacks the current rules" warns_of_missing_server
+
+names_missing_gid() { options='' fresh_group && launch 1 && redis_logged 1 "set gid to"; }
+
+names_missing_snapshots() {
+	stop_cluster 3 && options="--gid $redis_users" fresh_group && serve 1 && counts 1 5 5 &&
+		save_snapshot 1 && comes_true 10 eval 'px 2 status kv | grep "set gid-snapshots"'
+}
+
+begin_redis "a group that was not made for Redis"
+ok "the server asks for gid" names_missing_gid
+ok "status asks for gid-snapshots" names_missing_snapshots
 begin_redis "cleanup"

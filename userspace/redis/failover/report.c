@@ -11,13 +11,23 @@
 #include "../log/log.h"
 #include "../log/rules.h"
 #include "../log/run.h"
+#include "../server/timer.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
+#include "../snapshot/offer.h"
 #include "../snapshot/saving.h"
 #include "report.h"
 
 static struct reporter reporter;
 static pid_t server;
+static bool started;		/* the server has reached its event loop */
+
+static const char *find_warning(void)
+{
+	if (saving_problem()[0])
+		return saving_problem();
+	return saving_trim_problem() ?: rules_warning() ?: input_problem();
+}
 
 void report_update(void)
 {
@@ -29,8 +39,7 @@ void report_update(void)
 		.digest = vote_dispute().digest,
 	};
 
-	if (!why)
-		why = saving_problem()[0] ? saving_problem() : rules_warning() ?: input_problem();
+	why = offer_problem() ?: why ?: find_warning();
 	snprintf(report.error, sizeof(report.error), "%s", why ?: "");
 	reporter_update(&reporter, &report, now_us());
 }
@@ -57,7 +66,13 @@ static void on_exit_of_server(void)
 {
 	if (away())
 		return;
-	report_fatal(run.slot, REPORTER_CLOSED);
+	report_fatal(run.slot, started ? REPORTER_CLOSED :
+		     "the server exited before it had loaded its data: see its log");
+}
+
+static void note_start(struct redis_ctx *ctx, void *user)
+{
+	started = true;
 }
 
 const char *report_explain_full(const char *why)
@@ -81,4 +96,5 @@ void report_open(void)
 	report_update();
 	server = getpid();
 	atexit(on_exit_of_server);
+	timer_start(0, note_start, NULL);
 }

@@ -119,12 +119,17 @@ const char *log_open(const char *group, const struct log_events *handlers)
 	static char problem[IPC_PROBLEM_MAX];
 	struct log_status status;
 	const char *why;
-	int fd;
+	int error, fd;
 
 	if (strlen(group) > PAXOS_NAME_MAX)
 		return "the group name is too long";
 	events = handlers;
-	if (session_open(&session, &options, problem))
+	error = session_open(&session, &options, problem);
+	if (error == -EPERM)
+		return "this user may not use the group: in its configuration file, "
+		       "set gid to the server's Unix group and gid-snapshots = yes, "
+		       "and restart the group";
+	if (error)
 		return problem;
 	why = log_status(&status);
 	if (why)

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "../log/peers.h"
 #include "../server/call.h"
 #include "../server/host.h"
 #include "fetch.h"
@@ -259,7 +260,7 @@ static bool may_sync(const struct ipc_peer *peer)
 	const uint16_t *answered = find_answered(peer->node);
 
 	return !(answered && *answered) && invalid_trusts(peer->node) &&
-	       peer->health != PAXOS_HEALTH_UNREACHABLE;
+	       peer->health != PAXOS_HEALTH_UNREACHABLE && !peers_is_tie_breaker(peer);
 }
 
 /* The peer's server is at its node's address, with this server's port and replica credentials. */

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "../../lib/log/reporter.h"
 #include "../../lib/snapshot/sender.h"
 #include "../log/run.h"
 #include "../log/series.h"
@@ -21,6 +22,7 @@
 #include "guard.h"
 #include "offer.h"
 #include "rdb.h"
+#include "saving.h"
 #include "snapshot.h"
 
 #define STEP_MS 10
@@ -35,6 +37,7 @@ static struct {
 	struct snap snap;
 	bool sealed;		/* the header has the checksum */
 	bool scheduled;
+	bool save_failed;
 	uint64_t floor;		/* the slot that the waiting peers need in the file */
 	uint64_t wanted_us;	/* they wait until then */
 	uint64_t save_us;	/* no new save before this time */
@@ -57,6 +60,13 @@ void offer_withdraw(void)
 bool offer_serving(void)
 {
 	return now_us() < offer.sender.busy_us;
+}
+
+const char *offer_problem(void)
+{
+	if (!offer.save_failed || offer.snap.fd >= 0 || now_us() >= offer.wanted_us)
+		return NULL;
+	return REPORTER_CANNOT_SAVE " for a peer: see the server's log";
 }
 
 uint64_t offer_limit(void)
@@ -108,6 +118,7 @@ static void prepare(struct redis_ctx *ctx)
 			give_up(-errno);
 	} else if (now_us() >= offer.save_us && !(redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD)) {
 		offer.save_us = now_us() + SAVE_AGAIN_US;
+		offer.save_failed = saving_failed();
 		redis.log(ctx, "notice", "paxos: saving a snapshot for a peer");
 		redis.free_reply(call_plain(call_ctx, "BGSAVE", "E"));
 	}
@@ -193,6 +204,7 @@ static void step(struct redis_ctx *ctx, void *user)
 	}
 	offer_withdraw();
 	offer.floor = 0;
+	offer.save_failed = false;
 }
 
 void offer_take(uint16_t node, const struct transfer_message *request)

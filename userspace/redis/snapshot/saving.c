@@ -9,6 +9,7 @@
  * And FLUSHALL saves on the spot if there are such points.  That file would name a slot of which
  * it lacks the rest.
  */
+#include <errno.h>
 #include <sys/stat.h>
 
 #include "../../lib/log/reporter.h"
@@ -29,6 +30,7 @@
 
 static int64_t again;
 static struct space space;
+static bool trim_forbidden;
 
 /* The saves that make room. */
 static struct {
@@ -51,6 +53,16 @@ const char *saving_problem(void)
 	if (!attempt.failed || attempt.saved != snapshot_slot())
 		return "";
 	return REPORTER_CANNOT_SAVE " in Redis's directory: see the server's log";
+}
+
+const char *saving_trim_problem(void)
+{
+	struct log_status status;
+
+	if (!trim_forbidden || log_status(&status) || status.retain || status.kernel.gid_snapshots)
+		return NULL;
+	return "the server may not trim the log, so the journal will fill up: "
+	       "set gid-snapshots = yes, and restart the group";
 }
 
 bool saving_failed(void)
@@ -103,6 +115,7 @@ static bool may_try(const struct log_status *status)
 void saving_trim_ended(int error, const char *why)
 {
 	space_trimmed(&space, error, run.slot);
+	trim_forbidden = error == -EPERM;
 	if (error)
 		redis.log(NULL, "notice", "paxos: the log was not trimmed: %s", why);
 }

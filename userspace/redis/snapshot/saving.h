@@ -11,6 +11,8 @@ void saving_open(void);
 const struct space *saving_space(void);
 /* Why the last attempt to make room in the journal failed; empty if it did not. */
 const char *saving_problem(void);
+/* NULL, or why no save can free the journal. */
+const char *saving_trim_problem(void);
 /* The server's last background save failed or was cancelled. */
 bool saving_failed(void);
 
