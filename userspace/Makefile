@@ -130,11 +130,12 @@ salvage_test := build/san_test_salvage.o build/san_cluster.o build/sanitized.a b
 tests/test_salvage: $(salvage_test)
 	$(link_test) $(SANITIZE)
 
-# tests/salvage-mutants writes build/mutant.c, whose functions replace the originals.
-build/salvage-mutant: build/mutant.c $(salvage_test)
+# For tests/*.mutants: the functions of the mutated file replace the originals.
+build/salvage-mutant: build/salvage-mutant.c $(salvage_test)
 	$(link_test) $(SANITIZE) $(CPPFLAGS) -Ipaxosctl/disk -w
 
-build/application-mutant: build/mutant.c tests/test_application.o build/tool.a $(library)
+build/application-mutant: build/application-mutant.c tests/test_application.o build/tool.a \
+	$(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/status -w
 
 check: $(tool) lib $(tests)

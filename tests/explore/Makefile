@@ -41,7 +41,7 @@ check: explore
 lab: explore
 	./run budgets-long
 	$(if $(LONG),./run budgets-full)
-	./mutants
+	../lab/run-mutants explore.mutants
 
 clean:
 	rm -rf build explore

@@ -35,7 +35,7 @@ check: all
 	$(OUT)/sim $(SEEDS)
 
 mutants:
-	./mutants $(OUT) $(MUTANT)
+	../lab/run-mutants -k '$(MUTANT)' *.mutants
 
 fuzz: $(targets:%=$(OUT)/fuzz-%)
 	../fuzz/run $(SECONDS) $^
@@ -47,7 +47,7 @@ $(OUT)/mutant-cases $(OUT)/mutant-sim: $(OUT)/mutant.a
 $(addprefix $(OUT)/,cases sim mutant-cases mutant-sim): $(model:%=$(OUT)/gcc/%.o)
 	$(CC) $(flags) -o $@ $(filter %.o,$^) $(filter %.a,$^) -lxxhash
 
-# For ./mutants: $(OUT)/mutant.c replaces the library's file ORIGINAL.c.
+# For *.mutants: $(OUT)/mutant.c replaces the library's file ORIGINAL.c.
 $(OUT)/mutant.o: $(OUT)/mutant.c
 	$(CC) $(flags) $(includes) -w -iquote $(LIB)/$(dir $(ORIGINAL)) -c -o $@ $<
 

@@ -50,7 +50,7 @@ unit-locks: $(call sanitized,$(LOCK_UNIT))
 sim-san unit flips/flips unit-locks:
 	$(CC) $(sanitize) -o $@ $^ $(LDLIBS)
 
-# mutants.sh links the files that a mutant changes against these.
+# link-mutant links the files that a mutant changes against these.
 build/core.a: $(call plain,$(REPLICA) $(MACHINE))
 	rm -f $@
 	$(AR) rcs $@ $^
@@ -71,7 +71,7 @@ build/sim-digest build/kunit-digest: build/%-digest: $(call plain,tests/sim/dige
 		build/%.o build/core.a
 	$(CC) $(DIGESTED:%=-Wl,--wrap=paxos_%) -o $@ $^ $(LDLIBS)
 
-# mutants.sh links the file CHANGED of a mutated TREE, as the program MUTANT.
+# Link the file CHANGED of a mutated TREE, as the program MUTANT.
 unchanged = $(filter-out %/$(CHANGED:.c=.o),$(filter %.o %.a,$^))
 
 mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM) $(DRIVER)) build/sim.o build/core.a
@@ -99,7 +99,7 @@ build/sanitized/%.o: ../../%.c
 
 -include $(wildcard build/*/*/*/*.d build/*/*/*/*/*.d)
 
-test: sim unit-locks layers mutants-apply
+test: sim unit-locks layers
 	./sim --seeds 1..100
 	./unit-locks
 
@@ -164,10 +164,10 @@ soak: sim
 	./sim --soak $(SECONDS) --jobs $(JOBS) $(if $(FROM),--from $(FROM))
 
 mutants:
-	./mutants.sh -s $(SEEDS)
+	SEEDS=$(SEEDS) ../lab/run-mutants -k '$(MUTANT)' *.mutants
 
 mutants-apply:
-	./mutants.sh -n
+	../lab/run-mutants -n
 
 clean:
 	rm -rf build sim sim-san unit flips/flips steady sim-salvage sim-machine sim-locks unit-locks

@@ -23,8 +23,7 @@ tier_static() {
 		tests/static/extack-lengths && tests/static/index && tests/static/exports &&
 		[[ $(make -f Kbuild CONFIG_MODULES=y 2>&1) = *"requires a 64-bit kernel"* ]] &&
 		echo "ok - a build for a 32-bit kernel is refused with the reason" &&
-		tests/lab/mutate -n . tests/{system,locks/mutants}/*.mutant &&
-		echo "ok - the mutants of the modules apply"
+		tests/lab/run-mutants -n
 }
 
 tier_core() {
@@ -37,14 +36,14 @@ tier_fuzz() {
 }
 
 tier_explore() { make -s -C tests/explore check; }
-tier_simulator() { make -s -C tests/sim check mutants-apply; }
+tier_simulator() { make -s -C tests/sim check; }
 tier_style() { tests/static/style; }
 tier_explore-long() { make -s -C tests/explore lab; }
 tier_simulator-long() { make -s -C tests/sim lab; }
 tier_mutants() { make -s -C tests/sim mutants; }
-tier_disk-mutants() { tests/kunit/disk/mutants/run; }
+tier_disk-mutants() { tests/lab/run-mutants tests/kunit/disk/disk.mutants; }
 
 tier_salvage() {
 	make -s -C userspace tests/test_salvage && userspace/tests/test_salvage "$(sized 60 300)" &&
-		userspace/tests/salvage-mutants
+		tests/lab/run-mutants userspace/tests/salvage.mutants
 }

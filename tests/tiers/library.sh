@@ -39,8 +39,8 @@ tier_library-mutants() {
 	make -s -C tests/library check SEEDS="$(sized '61 160' '1 5000')" &&
 		make -s -C tests/library mutants || status=1
 	[ -z "${LONG-}" ] || make -s -C tests/library fuzz SECONDS=60 || status=1
-	tests/library/backend/mutants || status=1
-	userspace/tests/application-mutants && return $status
+	tests/lab/run-mutants tests/library/backend/backend.mutants \
+		userspace/tests/application.mutants && return $status
 }
 
 tier_library-powercuts() {
