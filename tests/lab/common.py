@@ -6,6 +6,7 @@ import concurrent.futures
 import os
 import pathlib
 import subprocess
+import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 MAX_GUESTS = 7
@@ -32,6 +33,16 @@ def tool(*command, **keywords):
     if done.returncode:
         raise LabError(f"{' '.join(map(str, command))}: {done.stderr.strip() or done.returncode}")
     return done.stdout.strip()
+
+
+def until(what, function, timeout_s=120, pause_s=0.5):
+    """Call the function until its result is true, and return that result."""
+    deadline = time.monotonic() + timeout_s
+    while not (result := function()):
+        if time.monotonic() > deadline:
+            raise LabError(f"timed out after {timeout_s} s, waiting until {what}")
+        time.sleep(pause_s)
+    return result
 
 
 def on_each(function, nodes=(1, 2, 3)):

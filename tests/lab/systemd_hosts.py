@@ -6,26 +6,15 @@ The guests boot with tests/lab/systemd-init, and their lock group is named "lock
 
 import json
 import shlex
-import time
 
-from common import LabError, Tap
+from common import LabError, Tap, until
 
 HOSTS = (1, 2, 3)
-PATIENCE_S = 120
 
 
 def expect(actual, expected, what):
     if actual != expected:
         raise ValueError(f"{what}: expected {expected!r}, got {actual!r}")
-
-
-def until(what, function):
-    deadline = time.monotonic() + PATIENCE_S
-    while not (result := function()):
-        if time.monotonic() > deadline:
-            raise ValueError(f"timed out waiting until {what}")
-        time.sleep(0.5)
-    return result
 
 
 def await_voters(count, member_list):

@@ -1,0 +1,37 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Format and start the encrypted group "kv", with one node on each of three guests."""
+
+import shlex
+import uuid
+
+from common import INSTALL_KEY, KEY_FILE
+
+
+class Group:
+    def __init__(self, lab, device="/dev/vda", options="", paxosctl="paxosctl"):
+        """The options are those of "group add"."""
+        self.lab, self.device, self.options, self.paxosctl = lab, device, options, paxosctl
+        self.cluster = uuid.uuid4()
+        self.node_on = {host: host for host in (1, 2, 3)}
+
+    def format(self, host, options="", join=False):
+        self.lab.must(host, f"{self.paxosctl} format {self.device} --cluster {self.cluster}"
+                      f" --node {self.node_on[host]} {'--join' if join else '--voters 1,2,3'}"
+                      f" {options}")
+
+    def start(self, host):
+        """Load the module if necessary, and start the node without waiting for a leader."""
+        add = (f"group add kv --device {self.device} --listen 10.77.0.{host}:7400"
+               f" --key-file {KEY_FILE} {self.options}")
+        self.lab.must(host, f"{INSTALL_KEY} && {{ [ -e /sys/module/paxos ] || insmod /paxos.ko; }}"
+                      f" && {self._batch([add, *self._peers(host)])}")
+
+    def add_peers(self, host):
+        self.lab.must(host, self._batch(self._peers(host)))
+
+    def _peers(self, host):
+        return [f"peer add kv {node} 10.77.0.{other}:7400"
+                for other, node in self.node_on.items() if other != host]
+
+    def _batch(self, lines):
+        return f"printf '%s\\n' {shlex.join(lines)} | {self.paxosctl} -B -"
