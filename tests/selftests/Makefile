@@ -56,13 +56,12 @@ CORE := ../../kmod/core
 include ../../userspace/port/core.mk
 
 # Datagrams as the module makes them, of what the fuzzer's peers say.
-lies := ../fuzz/peer.c ../../kmod/net/seal.c ../../userspace/port/port.c \
-	../kunit/user/chacha20poly1305.c $(core_sources)
+lies := ../fuzz/peer.c ../../kmod/net/seal.c ../kunit/user/chacha20poly1305.c
 
-liar: programs/liar.c $(lies) $(wildcard ../fuzz/*.h ../../kmod/net/*.h) $(core_headers)
+liar: programs/liar.c $(lies) $(wildcard ../fuzz/*.h ../../kmod/net/*.h) $(tool)
 	$(CC) -D_GNU_SOURCE -I../kunit/user $(WARNINGS) -Wno-stringop-overflow -Wno-sign-compare -Wno-unused-parameter \
 		-Wno-missing-field-initializers $(CFLAGS) -static -s -o $@ programs/liar.c \
-		$(lies) -lsodium
+		$(lies) $(addprefix ../../userspace/,$(call of_tool,core)) -lsodium
 
 layout := ../../kmod/core/format/superblock.c ../../userspace/port/port.c
 
