@@ -5,7 +5,16 @@
 . /library/servers.sh
 . ./serving.sh
 
-claims_health() { [[ $(ask "$1" INFO) = ready=1* ]]; }
+# A host whose link is down answers only its own clients.
+info_of() { # host
+	if [ "$(<"/sys/class/net/v$1/operstate")" = up ]; then
+		ask "$1" INFO
+	else
+		at "$1" bash -c "subnet=$subnet && . /library/client.sh && ask $1 INFO"
+	fi
+}
+
+claims_health() { [[ $(info_of "$1") = ready=1* ]]; }
 writes() { ask "$1" SET a 1 && ask "$1" GET a; }
 
 # No reason code covers a learner that cannot send large datagrams.
