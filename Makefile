@@ -16,7 +16,7 @@
 # make lab              run the long campaigns, which make check omits
 # make check-kernels    test older and newer kernels, PREEMPT_RT, arm64 and other compilers
 # make check-packages   build and install all packages in fresh Debian 12 and 13 systems
-#     TIER=name         with the five targets above: run one tier; TIER=list names them
+#     TIER=name         with the five targets above: run one tier; TIER=list describes them
 #     LONG=1            with the same targets: run the campaigns at their full sizes
 # make style            run checkpatch, sparse and the script linters
 # make sim SEEDS=A..B   simulate clusters with these seeds

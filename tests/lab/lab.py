@@ -57,9 +57,9 @@ MACHINES = {
     "arm64": (["qemu-system-aarch64", "-machine", "virt", "-cpu", "cortex-a72"], "ttyAMA0"),
 }
 
-# Lockdep and its like only talk; panic_on_warn turns the rest into a panic.
+# Lockdep and the checks of slub_debug only print a report; panic_on_warn turns the rest into a panic.
 TROUBLE = re.compile(
-    rb"Kernel panic|WARNING:|BUG:|Oops|UBSAN:|KASAN:|general protection|"
+    rb"Kernel panic|WARNING:|BUG:|BUG \S+ \(|Oops|UBSAN:|KASAN:|general protection|"
     rb"suspicious RCU usage|INFO: task .* blocked|possible recursive locking|"
     rb"possible circular locking|inconsistent lock state")
 

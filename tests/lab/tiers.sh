@@ -4,11 +4,17 @@
 # Run test tiers and add up their results.  Tier NAME is a function tier_NAME that prints TAP.
 # The caller provides an empty directory in $results.
 
-declare -A tier_sets tier_needs
+declare -A tier_sets tier_seconds tier_descriptions tier_needs
 background_tiers=()
 
-# add_tiers SET NAME:SECONDS...: SECONDS is a rough duration, which only determines the order.
-add_tiers() { tier_sets[$1]+=$(printf '\n%s' "${@:2}"); }
+# add_tier SET[,SET] NAME SECONDS DESCRIPTION: the rough duration only determines the order.
+add_tier() {
+	local set
+	for set in ${1//,/ }; do
+		tier_sets[$set]+=" $2"
+	done
+	tier_seconds[$2]=$3 tier_descriptions[$2]=${4:?tier $2 has no description}
+}
 
 # need PREREQUISITE NAME...: skip these tiers on a host that lacks it; see lacks in cache.sh.
 need() {
@@ -26,8 +32,31 @@ run_or_skip() { # name
 	"tier_$1"
 }
 
-# tiers_of SET: print the names, the longest tier first, so that the lanes finish together.
-tiers_of() { sort -s -t: -k2,2nr <<<"${tier_sets[$1]}" | sed -n 's/:.*//p'; }
+in_background() { [[ " ${background_tiers[*]} " = *" $1 "* ]]; } # name
+
+# tiers_of SET...: print the names, the longest tier first, so that the lanes finish together.  The
+# background tiers come last, so that they remain to fill the time in which guests sleep.
+tiers_of() {
+	local set name
+	for set; do
+		for name in ${tier_sets[$set]-}; do
+			in_background "$name"
+			echo "$? ${tier_seconds[$name]} $name"
+		done
+	done | sort -s -k1,1nr -k2,2nr | cut -d' ' -f3
+}
+
+# describe_tiers SET: only the lines that begin a tier begin with a letter.
+describe_tiers() {
+	local name line label
+	for name in $(tiers_of "$1" | sort); do
+		label=$name
+		while read -r line; do
+			printf '%-23s %s\n' "$label" "$line"
+			label=
+		done < <(tr -s '\t\n' ' ' <<<"${tier_descriptions[$name]}" | fmt -w 76)
+	done
+}
 
 # sized USUAL FULL: print the size of a campaign, which is FULL only with LONG=1.
 sized() { if [ -n "${LONG-}" ]; then echo "$2"; else echo "$1"; fi; }

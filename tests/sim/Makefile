@@ -111,25 +111,25 @@ check: all layers digest
 	./unit
 	flips/flips 1000
 	./steady
-	./sim-san --seeds 1541..1570
-	./sim --seeds 1..150
-	./sim --seeds 1..72 --with pairs
+	./sim-san --seeds 1541..1555
+	./sim --seeds 1..100
+	./sim --seeds 1..36 --with pairs
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
 	./sim-salvage --seeds 1..10 --without harm,twin,slowness
-	./sim-machine --seeds 1..60
+	./sim-machine --seeds 1..30
 
 # The ranges of seeds continue those of "check".
 lab:
 	+$(locked_make) sim sim-san sim-salvage sim-machine flips/flips
 	flips/flips $(if $(LONG),10000,2000 2)
-	./sim-san --seeds 1571..$(if $(LONG),1740,1620)
-	./sim --seeds 151..600
-	./sim --seeds 73..$(if $(LONG),360,216) --with pairs
+	./sim-san --seeds 1556..$(if $(LONG),1740,1620)
+	./sim --seeds 101..600
+	./sim --seeds 37..$(if $(LONG),360,216) --with pairs
 	./sim --seeds 2..4 --with bulk
 	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks
 	./sim-salvage --seeds 11..60 --without harm,twin,slowness
-	./sim-machine --seeds 61..$(if $(LONG),1000,400)
+	./sim-machine --seeds 31..$(if $(LONG),1000,400)
 
 layers: $(call plain,$(REPLICA))
 	../static/layers build/plain/kmod/core

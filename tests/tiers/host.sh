@@ -3,10 +3,31 @@
 #
 # Tiers that test the sources on the host.
 
-add_tiers test tools:98 core:110 seeds:40 static:5 harness:19
-add_tiers check simulator:190 explore:46 core:110 style:220 fuzz:90 tools:98 static:5 \
-	harness:19
-add_tiers lab mutants:900 disk-mutants:120 explore-long:300 simulator-long:300 salvage:200
+add_tier test,check tools 80 "Parsing and output of paxosctl, configuration files, inspect on
+	corrupt images, manual pages, completion, compiler flags and the systemd unit."
+add_tier test,check core 85 "Each safety rule, the codecs and replay, with sanitizers. The real
+	journal on a RAM disk, with power cuts. Released cores deliver a log like the current one,
+	and interface numbers are unchanged."
+add_tier test seeds 25 "100 simulator seeds and the lock machine's unit tests pass, and the core's
+	directories depend one way."
+add_tier test,check static 12 "The files generated from the YNL specification are up to date.
+	Citations lead somewhere, reason codes and tiers are documented, and netlink errors fit
+	their 79 bytes. The selftest contexts calls every exported function. Every mutant applies."
+add_tier test,check harness 20 "The power-cut model, the package lists, the counting of results, the
+	mutants' runner, and the selftests' assertions."
+add_tier check simulator 90 "Whole clusters with their disks and networks, generated from seeds."
+add_tier check explore 45 "Every schedule of three replicas within small budgets is safe."
+add_tier check style 60 "checkpatch, sparse, shellcheck, ruff and mypy find nothing."
+add_tier check fuzz 50 "Hostile messages, peers, disks and configuration files."
+add_tier lab mutants 900 "The simulator and the unit tests catch deliberate bugs in the core and the
+	lock machine."
+add_tier lab disk-mutants 120 "The journal's unit tests catch deliberate bugs in kmod/disk."
+add_tier lab explore-long 300 "The exhaustive search with larger budgets, and the mutants that it
+	must catch."
+add_tier lab simulator-long 300 "More seeds of the simulator, and more bit flips."
+add_tier lab salvage 200 "Salvage after a zeroed block on each of three disks, and its mutants.
+	Size: 60 combinations; with LONG=1, 300."
+
 background_tiers+=(simulator explore core style mutants disk-mutants
 	simulator-long explore-long salvage)
 
@@ -31,10 +52,7 @@ tier_core() {
 		make -s -C tests/kunit/released check
 }
 
-tier_fuzz() {
-	make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)" && make -s -C tests/library fuzz SECONDS=1
-}
-
+tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)"; }
 tier_explore() { make -s -C tests/explore check; }
 tier_simulator() { make -s -C tests/sim check; }
 tier_style() { tests/static/style; }

@@ -3,9 +3,25 @@
 #
 # Tiers of other kernels and architectures.
 
-add_tiers kernels stock-sid:1500 kunit:600 stock-rt:600 stock-arm64:600 stock-trixie:500 \
-	stock-trixie-backports:500 stock-bullseye:400 toolchains:400 stock-oldest:200 \
-	mixed:100 vm-snapshots:100
+add_tier kernels stock-sid 1500 "Debian unstable: the selftest parts of make check and of the tier
+	recovery, and the lock selftests."
+add_tier kernels kunit 600 "The core's unit tests on the debug kernel."
+add_tier kernels stock-rt 600 "Debian 12 with PREEMPT_RT, on two CPUs: the cluster tests and the
+	quick lock selftests."
+add_tier kernels stock-arm64 600 "Debian 12 for arm64: the cluster tests."
+add_tier kernels stock-trixie 500 "Debian 13: the cluster tests and the quick lock selftests; with
+	LONG=1, the tests of stock-sid."
+add_tier kernels stock-trixie-backports 500 "Debian 13's backports: the tests of stock-trixie."
+add_tier kernels stock-bullseye 400 "Debian 11's 5.10, which takes the old side of every probe in
+	Kbuild: the cluster tests and fragmented memory. The lock module is only compiled."
+add_tier kernels toolchains 400 "The modules build with clang, and the tools with clang, musl and
+	_FORTIFY_SOURCE=3."
+add_tier kernels stock-oldest 200 "The modules build for the oldest 6.1 in Debian 12's archive."
+add_tier kernels mixed 100 "Two x86-64 hosts and one arm64 host form an encrypted group. Each
+	architecture leads, and recovers the other's disk."
+add_tier kernels vm-snapshots 100 "On Debian 13, a migrated VM continues, and one that was restored
+	from a snapshot stops voting."
+
 need root stock-{sid,trixie,trixie-backports,bullseye} vm-snapshots
 
 cluster_tests_on() { # kernel, guest's options...
@@ -22,7 +38,7 @@ all_selftests_on() { # kernel
 	for parts in "$cluster_parts features $interface_parts teardown" "$realtime_parts"; do
 		selftests "$1" full 2700 "$parts" || status=1
 	done
-	for parts in "$protocol_parts" "$storage_parts" "$timing_parts" "$recovery_parts"; do
+	for parts in "$protocol_parts" "$storage_parts" "$timing_parts networks" "$recovery_parts"; do
 		in_guest "$1" full 2700 "$parts" --virtual-time || status=1
 	done
 	lock_tests_on "$1" --virtual-time && in_guest "$1" full 600 locks-realtime && return $status

@@ -1,13 +1,32 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Tiers of libpaxos.  tests/library/README.md describes them.
+# Tiers of libpaxos.
 
-add_tiers test library-model:30 library-backend:3 library-database:4
-add_tiers check library-model:30 library:69 library-backend:3 library-database:4
-add_tiers lab library-long:580 library-mutants:200 library-powercuts:500 library-upgrade:230 \
-	library-saturation:40 library-enroll:40
-[ -z "${LONG-}" ] || add_tiers lab library-sqlite-scale:1200
+add_tier test,check library-model 45 "libpaxos on a model of the kernel: its limits and errors, and
+	60 seeds of faults."
+add_tier test,check library-backend 3 "The installed test backend, as an ordinary user: the guide's
+	example tests, and the conformance suite."
+add_tier test,check library-database 4 "The SQLite example on the test backend: common schemas,
+	refused SQL, imports, and an upgrade from 0.3.0."
+add_tier check library 100 "A key-value server on libpaxos stays linearizable through kills, a
+	partition, a replaced host and a salvage. The kernel passes the test backend's conformance
+	suite. Health checks are right in an election, under load, on a hung disk, and with stopped
+	or paused programs."
+add_tier lab library-long 580 "libpaxos with lost and damaged snapshots, backups, full directories
+	and a large transfer. Size: 64 MiB; with LONG=1, 640 MiB, and 100 kills."
+add_tier lab library-mutants 200 "More seeds on the library's model, and the mutants of libpaxos,
+	its test backend and the advice of paxosctl. The decoders of libpaxos are fuzzed. Size: 100
+	seeds; with LONG=1, 5,000."
+add_tier lab library-powercuts 500 "The key-value and SQLite examples survive power cuts. Size: 1
+	cut each; with LONG=1, 10."
+add_tier lab library-upgrade 160 "Programs and directories of 0.2.0, a rolling upgrade from 0.1.0,
+	and 80 submitters."
+add_tier lab library-saturation 40 "A load that saturates the CPU makes no host unable to serve."
+add_tier lab library-enroll 40 "create and join with a group of libpaxos programs."
+add_tier long library-sqlite-scale 1200 "Restarts and snapshot pauses of the SQLite example with 50
+	and 500 MB."
+
 need history library-upgrade
 background_tiers+=(library-model library-mutants)
 
@@ -38,7 +57,7 @@ tier_library-mutants() {
 	local status=0
 	make -s -C tests/library check SEEDS="$(sized '61 160' '1 5000')" &&
 		make -s -C tests/library mutants || status=1
-	[ -z "${LONG-}" ] || make -s -C tests/library fuzz SECONDS=60 || status=1
+	make -s -C tests/library fuzz SECONDS="$(sized 4 60)" || status=1
 	tests/lab/run-mutants tests/library/backend/backend.mutants \
 		userspace/tests/application.mutants && return $status
 }

@@ -3,10 +3,29 @@
 #
 # Tiers of the locks.  tests/locks/README.md describes them.
 
-add_tiers check locks:60
-add_tiers lab locks-long:900 locks-units:850 locks-recipes:790 locks-upgrade:440 locks-mutants:340 \
-	locks-takeovers:310 locks-nginx:250 locks-faults:200 locks-simulator:120
-[ -z "${LONG-}" ] || add_tiers lab locks-debug:7000 locks-keepalived:1200
+add_tier check locks 65 "Lock hand-overs, fencing, permissions, ioctls and checkpoints."
+add_tier lab locks-long 900 "All lock scenarios in one guest, and the run time of the expiry timer.
+	Size: 4 leader failures; with LONG=1, 40."
+add_tier lab locks-units 850 "Debian's units of HAProxy and nginx run under locks, through a move, a
+	partition and a package upgrade. An address survives a restart of systemd-networkd."
+add_tier lab locks-recipes 790 "The recipes of the locks guide work under systemd, and su and sudo
+	are fenced."
+add_tier lab locks-upgrade 440 "Locks work during and after upgrades from 0.1.0, 0.2.0 and 0.3.0.
+	Size: 2 moves; with LONG=1, 10."
+add_tier lab locks-mutants 340 "The lock tests catch deliberate bugs in the module."
+add_tier lab locks-takeovers 310 "Holders never overlap on three guests, also after a suspend.
+	--reset reboots a host. Size: 11 take-overs; with LONG=1, 174."
+add_tier lab locks-nginx 250 "The guide 'From keepalived' works on three hosts with systemd, nginx
+	and keepalived. The health check is a shell script; with LONG=1, curl."
+add_tier lab locks-faults 200 "One host serves a floating address, whichever process of its lock is
+	killed, stopped or blocked. Size: 16 combinations; with LONG=1, all 108."
+add_tier lab locks-simulator 120 "The lock state machine on simulated clusters, and a simulated day
+	of flapping hosts. Size: 170 seeds, and three hours in mode basic; with LONG=1, 5,000, and a
+	day."
+add_tier long locks-debug 7000 "All lock scenarios on the debug kernel, with two CPUs."
+add_tier long locks-keepalived 1200 "The outages of a floating address meet their goals beside
+	keepalived."
+
 need history locks-upgrade
 need root locks-recipes locks-nginx locks-units locks-keepalived
 background_tiers+=(locks-simulator)

@@ -3,8 +3,17 @@
 #
 # Tiers of the kernel's state machines.
 
-add_tiers check machine:50
-add_tiers lab machine-long:300 machine-debug:300 machine-operate:120 machine-powercuts:400
+add_tier check machine 40 "The life cycle of a kernel state machine: order, restarts, new hosts,
+	unloading and wrong set-ups."
+add_tier long machine-long 450 "A state of 4 MiB survives 20 leader failures, a burst of ten times
+	the journal, and a blank replacement."
+add_tier lab machine-debug 200 "Loads and unloads of a state machine under traffic, on the debug
+	kernel with two CPUs. Size: 24; with LONG=1, 100."
+add_tier lab machine-operate 120 "A state machine's group with a tie-breaker, after a salvage, with
+	a small journal and with wrong settings. A group for an exclusive pin. The example blocklist
+	at its capacity."
+add_tier lab machine-powercuts 200 "A state of 4 MiB keeps every applied update through power cuts
+	of one host and of all. Size: 4 cuts; with LONG=1, 10."
 
 machine_tests() { in_guest stock "$1" 1800 "$2" --virtual-time --append clearcpuid=erms; }
 
@@ -12,4 +21,8 @@ tier_machine() { machine_tests full machine; }
 tier_machine-long() { machine_tests lab machine-long; }
 tier_machine-operate() { machine_tests lab machine-operate; }
 tier_machine-powercuts() { with_module stock tests/system/machine-powercuts "$(sized 4 10)"; }
-tier_machine-debug() { selftests debug small 3600 "load machine-reloads teardown" --cpus 2; }
+
+tier_machine-debug() {
+	selftests debug small 3600 "load machine-reloads teardown" --cpus 2 \
+		--append "rounds=$(sized 12 50)"
+}

@@ -3,10 +3,56 @@
 #
 # Tiers of selftest parts: the module in one guest.
 
-add_tiers check selftests:270 storage:200 protocol:190 timing:180 realtime:180
-add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:310 reports:340 \
-	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100 detours:600 \
-	symbol-versions:120 fragmented:60 large-journals:240 enroll:300
+add_tier check selftests 200 "Clusters, netlink, permissions, the kernel API, and 2,000 hostile
+	messages and datagrams. The guest has two CPUs and slub_debug."
+add_tier check storage 140 "Disks that fail, lose writes, corrupt data or are mixed up."
+add_tier check protocol 170 "Modes, leader transfer, membership, full journals, trimming,
+	deduplication and repeated commands. The guards of the quorum, of a node's files and of a
+	tie-breaker's copy."
+add_tier check timing 105 "Message delays, priority, memory pressure, path MTUs, learners, barriers
+	and clones."
+add_tier check realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
+	gives for a stall."
+add_tier lab debug 700 "The cluster tests, hostile input and the lock ioctls on the debug kernel
+	(KASAN, lockdep, kmemleak). Size: 2,000 messages; with LONG=1, a million."
+add_tier lab faults 700 "Injected allocation and I/O failures on the debug kernel. Size: 8 failing
+	starts; with LONG=1, 18."
+add_tier lab selftests-long 380 "Floods and tampering, terminal screens, 1,000 proposers, a slow
+	reader and hostile input. Size: 10,000 messages; with LONG=1, a million."
+add_tier lab protocol-long 440 "Bad links, NAT, two networks, inspect, stale disks, salvage and hung
+	disks."
+add_tier lab bounds 310 "The limits of paxos(4) on the memory and CPU time that local users can
+	take."
+add_tier lab reports 340 "Members report their claims, and a tie-breaker trims by itself, also
+	beside 0.2.0."
+add_tier lab recovery 240 "Operator mistakes, claims, channels, group health, hand-overs and routing
+	changes."
+add_tier lab storage-long 150 "Flipped bits, and every flush point of a run. Size: 25 flips; with
+	LONG=1, 500."
+add_tier lab files 50 "Nodes on files, and the sandbox: locking, cleanup after kills, and full or
+	frozen file systems."
+add_tier lab startup 60 "Recovery time, compared with the disk's read speed. Size: 100,000 slots;
+	with LONG=1, a million."
+add_tier long steady 150 "Under a constant load that every node can sustain, no node lags and the
+	leader stays. Size: 3 seconds of virtual time; with LONG=1, 60."
+add_tier lab reused 100 "A disk that another program took over is not written, and udev identifies
+	journals."
+add_tier lab symbol-versions 30 "The symbols of 0.3.0 keep their versions, and a module that was
+	built for it runs."
+add_tier lab fragmented 60 "Groups work in fragmented memory, and long values take about their own
+	size."
+add_tier lab enroll 120 "create and join when they are repeated, killed at each step, concurrent,
+	run on wiped hosts, or combined with the commands of the tier upkeep."
+add_tier lab upkeep 300 "key rotate, resize, backup and recover lose nothing under load, and resume
+	after a kill at each step. The procedures also run beside hosts of 0.3.0."
+add_tier lab slab-mutant 60 "The guest of the tier selftests exposes a module that writes to freed
+	memory."
+add_tier long detours 500 "A bad link leaves 0.8 of the rate with that link cut. Neither loss on all
+	links nor load moves the leader. Saturated links cause no false alarm."
+add_tier long large-journals 240 "On a disk of 125 MB/s, a trim reads at most 8 MiB and delays no
+	commit by 50 ms, also with ten times the log. Formatting uses a deep queue, and estimates
+	its time."
+
 need history symbol-versions
 
 cluster_parts="load errors cluster loss partition consumer contexts limits"
@@ -19,13 +65,28 @@ realtime_parts="load keys flushes sleep why"
 protocol_parts="modes transfer members full trim sessions admin safeguards"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
 storage_parts="disks flakey blocks rot"
-timing_parts="mtu learner barrier clone networks"
+timing_parts="mtu learner barrier clone"
 recovery_parts="recovery addresses claims channels health handover routes"
 
 # Only make lab runs these; other parts cover their subjects in make check.
 lab_parts="inspect rollback salvage stalls"
 
-tier_selftests() { selftests stock full 1800 "$cluster_parts $interface_parts hostile teardown"; }
+# make check has no debug kernel.  This guest instead checks the slab caches that the module uses.
+slub_debug='slub_debug=FZP,kmalloc-*,skbuff_*,bio*,UDP*,NETLINK,net_namespace'
+checked_selftests() { selftests stock full 1800 "$1 slabs" --cpus 2 --append "$slub_debug"; } # parts
+
+tier_slab-mutant() {
+	local module output verdict=ok
+	module=$(modules stock tests/system/use-after-free.mutant) || return
+	if output=$(PARTS='' MODULES=$module checked_selftests "load errors" 2>&1) ||
+		! grep -E 'BUG kmalloc.*Poison overwritten' <<<"$output"; then
+		verdict="not ok"
+		echo "# ${output//$'\n'/$'\n'# }"
+	fi
+	echo "$verdict - a write to freed memory fails the guest"
+}
+
+tier_selftests() { checked_selftests "$cluster_parts $interface_parts hostile teardown"; }
 tier_realtime() { selftests stock full 1500 "$realtime_parts"; }
 tier_protocol() { in_guest stock full 1500 "$protocol_parts" --virtual-time; }
 tier_storage() { in_guest stock full 1500 "$storage_parts" --virtual-time; }
@@ -121,8 +182,6 @@ tier_detours() {
 }
 
 tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }
-
-add_tiers lab upkeep:450
 
 tier_upkeep() {
 	in_guest stock lab 1800 upkeep --virtual-time --memory 1536 &&

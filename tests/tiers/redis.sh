@@ -3,10 +3,33 @@
 #
 # Tiers of the Redis module.
 
-add_tiers check redis:180 redis-kernel:200
-add_tiers lab redis-suites:500 redis-transfer:340 redis-servers:200 redis-clients:330 \
-	redis-faults:250 redis-powercuts:360 redis-scale:100 redis-containment:400
-[ -z "${LONG-}" ] || add_tiers lab redis-speed:1000
+add_tier check redis 170 "Three Redis servers on a fake log behave as one, and pass a selection of
+	Redis's own suite."
+add_tier check redis-kernel 130 "Redis on the kernel's log keeps its data through trims, lost disks,
+	retain, salvage and restores."
+add_tier lab redis-suites 500 "The upstream suites of Debian 12's Redis, of Debian 13's Redis and
+	Valkey, and of redis-py, which is skipped if the mirror lacks its source. Size: a selection
+	for Debian 13; with LONG=1, all."
+add_tier lab redis-containment 400 "On three Redis servers, and on two with a tie-breaker: harmful
+	requests, restricted users, wrong clocks, repairs, and the switch to the newest Redis and
+	Valkey, which is skipped without micromamba."
+add_tier lab redis-transfer 340 "Redis hosts fail over, catch up on a saturated link, rejoin with
+	TLS, and work with release 0.1.0."
+add_tier lab redis-servers 200 "The fake log's tests and generated commands on each supported Redis
+	and Valkey, and an upgrade from 0.2.0. The newest servers are skipped without micromamba.
+	Size: 2,000 commands; with LONG=1, 10,000."
+add_tier lab redis-faults 250 "Redis under load, with a journal that fills, a partition and kills.
+	Size: 9 kills; with LONG=1, 201."
+add_tier lab redis-powercuts 360 "Redis under power cuts, and a restore after the loss of all disks.
+	Size: 3 cuts; with LONG=1, 50."
+add_tier long redis-scale 100 "The costs of TTLs and of blocked clients, and import and export. Size:
+	200,000 keys; with LONG=1, a million."
+add_tier lab redis-health 140 "PAXOS.HEALTH, Sentinel discovery and paxosctl agree in an election,
+	under load, on a hung disk, and with stopped or crashing servers."
+add_tier long redis-clients 330 "Five client libraries and HAProxy leave a failed host in time, and
+	four job queues survive a kill. Installs them from Debian and npm."
+add_tier long redis-speed 1000 "Redis throughput, and the cost of divergence checks."
+
 need history redis-transfer redis-servers
 need root redis-servers redis-suites
 
@@ -23,7 +46,8 @@ tier_redis() {
 		batches caching permissions skew switch
 }
 
-tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery redis-health" --virtual-time; }
+tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery" --virtual-time; }
+tier_redis-health() { redis_selftests full 1800 redis-health --virtual-time; }
 tier_redis-faults() { redis_selftests "$(sized full long)" 7200 "redis-faults teardown"; }
 tier_redis-speed() { tests/redis/system/speed && tests/redis/system/speed --checks; }
 

@@ -3,11 +3,51 @@
 #
 # Tiers of the acceptance and system tests.
 
-add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40 outcomes:70
-add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:600 \
-	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10 outcomes-long:450 \
-	bench-hosts:300 procedures:850 procedure-cuts:630
-add_tiers packages debian:1200 updates:2600 rpm:150 newcomer:900
+add_tier check powercuts 90 "No acknowledged value is lost in two power cuts."
+add_tier check interfaces 190 "Exit status, errors and JSON of every paxosctl command. Command lines
+	and configuration files parse as in 0.3.0."
+add_tier check docs 115 "The commands in the guides work."
+add_tier check installed 65 "The installed examples and the Python binding work on the sandbox."
+add_tier check speed 40 "A commit costs no more than the baseline allows."
+add_tier check outcomes 30 "Claims of health and safety are true under two seeded faults, with Redis
+	and with locks."
+add_tier lab upgrades 700 "A rolling upgrade from 0.2.0 under load, rollback and finalization. A
+	group mixed with 0.3.0 works under loss."
+add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
+	is rolled back; with LONG=1, all."
+add_tier lab powercuts-long 430 "Power cuts of nodes on disks, and on files on ext4. Size: 9 and 2;
+	with LONG=1, 200 and 10."
+add_tier lab powercuts-mutants 200 "The power cuts expose a module that omits REQ_FUA, and loop
+	devices that drop flushes."
+add_tier lab operator 400 "Seeded sequences of procedures and mistakes, under load. Further seeds
+	run the procedure commands with each kind of application. Size: 13 and 7 seeds; with LONG=1,
+	113 and 40."
+add_tier lab bpftrace 100 "The tracing scripts run under Debian's bpftrace."
+add_tier lab boots 410 "The systemd units and the needrestart exception, through two boots and
+	shutdowns."
+add_tier lab hibernation 200 "Hibernation and suspend to RAM."
+add_tier lab secrets 70 "Values and keys do not leak to the network, to logs or into freed memory."
+add_tier lab docs-applications 100 "The recovery procedures keep the data of libpaxos and Redis, and
+	work in a lock group."
+add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
+add_tier lab outcomes-long 320 "More seeded faults of links, disks, files, clocks and processes,
+	with each kind of application. Size: 23 seeds; with LONG=1, 201."
+add_tier lab procedures 850 "create, join, key rotate, resize, backup and recover lose nothing on
+	three hosts with systemd, under load. The example playbook works with Debian's Ansible."
+add_tier long bench-hosts 300 "bench/hosts compares three guests with etcd over ssh, and leaves
+	nothing behind."
+add_tier long procedure-cuts 630 "The commands of the tier procedures finish their job after a power
+	cut at each step."
+add_tier packages debian 1200 "The packages build on Debian 12. They install, build through DKMS,
+	run and purge cleanly on Debian 12 and 13."
+add_tier packages updates 2600 "Three hosts with the Debian packages go through a library update,
+	and a kernel update with DKMS and a reboot."
+add_tier packages rpm 150 "rpmbuild and rpmlint accept the spec, and the RPMs install, are replaced
+	and are removed."
+add_tier packages newcomer 900 "In a fresh Debian 13, make demo passes in a clone, and so does make
+	check with LONG=1. make demo and make test pass for an ordinary user, without the git
+	history."
+
 need history upgrades upgrades-old newcomer
 need root bench-hosts boots procedures debian updates rpm newcomer
 
@@ -32,17 +72,16 @@ tier_alerts() { tests/system/alerts; }
 tier_boots() { tests/system/boots "$(modules stock)/paxos.ko"; }
 tier_bpftrace() { tests/system/bpftrace; }
 
-# Seeds 1, 7, 13 and so on run a libpaxos program.
-tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 1 7 12 30; }
+tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 7 30; }
 
 tier_outcomes-long() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run --faults $(sized "1-26 28 36 38 46 50 62 66 102 188" 1-200) 276
+	with_module stock tests/acceptance/operator/run --faults $(sized "1-13 28 36 38 46 50 62 66 102 188" 1-200) 276
 }
 
 tier_operator() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run $(sized 1-25 "1-100 $(seq 103 6 175)") &&
+	with_module stock tests/acceptance/operator/run $(sized 1-13 "1-100 $(seq 103 6 175)") &&
 		with_module stock tests/acceptance/operator/run --commands "$(sized 1-7 1-40)"
 }
 

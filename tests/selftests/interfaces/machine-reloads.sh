@@ -4,11 +4,13 @@
 # Loading and unloading a state machine under traffic, for the debug kernel.
 . ./tables.sh
 
+rounds=${rounds:-50}
+
 # Each round has new writers, so 50 rounds need a new table.
 reloads() {
 	local round
 	new_tables 16M || return
-	for ((round = 0; round < 50; round++)); do
+	for ((round = 0; round < rounds; round++)); do
 		updates 1 100000 1 400 && updates 2 100000 1 400 || return
 		# The other rounds end during the replay.
 		((round % 3)) || tell_table 1 sync 120000 || return
@@ -17,6 +19,6 @@ reloads() {
 	updated 1 10 && tables_agree 1 2 3
 }
 
-ok "50 loads and unloads under traffic" reloads
-ok "50 more" reloads
+ok "$rounds loads and unloads under traffic" reloads
+ok "$rounds more" reloads
 end_tables
