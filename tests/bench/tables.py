@@ -24,6 +24,39 @@ def cell(figure: Callable[..., Series | float], /, *arguments: object, **keyword
     return str(value) if isinstance(value, Series) else number(value)
 
 
+# The first table of README.md: the scenario and the text of a row in ROWS, and its label there.
+HEADLINES = [
+    ("cost", "The same with `loadgen` as the client, depth 1",
+     "Thousand instructions per commit with one request in flight"),
+    ("cost", "The same with `loadgen` as the client, depth 64",
+     "The same with 64 in flight"),
+    ("follower", "Write on a follower / RTT",
+     "Write on a follower, in round trips"),
+    ("loss", "Follower, depth 1: throughput at 5% loss / lossless",
+     "Share of the throughput that remains at 5% packet loss"),
+    ("stop", "Pause at a planned stop of the leader / RTT",
+     "Pause at a planned stop of the leader, in round trips"),
+    ("crash", "Pause after a crash / election timeout",
+     "Pause after a crash of the leader, in election timeouts"),
+    ("far-tuned", "MB per round trip with TCP buffers of 32 MiB",
+     "MB per round trip on a long link, with etcd's TCP buffers at 32 MiB"),
+    ("thin", "10 Mbit/s, short queue: goodput / link",
+     "Share of a 10 Mbit/s link that carries committed values"),
+    ("locks", "Hand-over after an exit, ms",
+     "Lock hand-over after the holder's exit, ms"),
+    ("memory", "Memory of an idle group on one node, MiB",
+     "Memory of an idle group on one node, MiB"),
+]
+
+
+def headlines(results: Results) -> str:
+    rows = {(row.scenario, row.what): row for row in ROWS}
+    return table(["Scenario", "Figure", "paxos.ko", "etcd"],
+                 [[f"`{scenario}`", label,
+                   *(str(rows[scenario, what].value(results, system)) for system in ("paxos", "etcd"))]
+                  for scenario, what, label in HEADLINES])
+
+
 def figures(results: Results) -> str:
     rows = [[f"`{row.scenario}`", row.what, str(ours), str(row.value(results, "etcd") or "")]
             for row in ROWS if (ours := row.value(results, "paxos"))]
@@ -122,4 +155,4 @@ def runs(results: Results) -> str:
 
 TABLES: dict[str, Callable[[Results], str]] = {
     function.__name__: function
-    for function in (figures, loads, cost, bounds, depths, sizes, memory, runs)}
+    for function in (headlines, figures, loads, cost, bounds, depths, sizes, memory, runs)}
