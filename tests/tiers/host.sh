@@ -27,6 +27,7 @@ add_tier lab explore-long 300 "The exhaustive search with larger budgets, and th
 add_tier lab simulator-long 300 "More seeds of the simulator, and more bit flips."
 add_tier lab salvage 200 "Salvage after a zeroed block on each of three disks, and its mutants.
 	Size: 60 combinations; with LONG=1, 300."
+add_tier lab released-options 25 "Command lines and configuration files parse as in 0.3.0."
 
 background_tiers+=(simulator explore core style mutants disk-mutants
 	simulator-long explore-long salvage)
@@ -55,6 +56,7 @@ tier_core() {
 tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)"; }
 tier_explore() { make -s -C tests/explore check; }
 tier_simulator() { make -s -C tests/sim check; }
+tier_released-options() { userspace/tests/released-options; }
 tier_style() { tests/static/style; }
 tier_explore-long() { make -s -C tests/explore lab; }
 tier_simulator-long() { make -s -C tests/sim lab; }

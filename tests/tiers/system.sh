@@ -4,8 +4,7 @@
 # Tiers of the acceptance and system tests.
 
 add_tier check powercuts 90 "No acknowledged value is lost in two power cuts."
-add_tier check interfaces 190 "Exit status, errors and JSON of every paxosctl command. Command lines
-	and configuration files parse as in 0.3.0."
+add_tier check interfaces 170 "Exit status, errors and JSON of every paxosctl command."
 add_tier check docs 115 "The commands in the guides work."
 add_tier check installed 65 "The installed examples and the Python binding work on the sandbox."
 add_tier check speed 40 "A commit costs no more than the baseline allows."
@@ -53,7 +52,7 @@ need root bench-hosts boots procedures debian updates rpm newcomer
 
 tier_docs() { with_module stock tests/acceptance/docs/run; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
-tier_interfaces() { userspace/tests/released-options && with_module stock tests/acceptance/interfaces/run; }
+tier_interfaces() { with_module stock tests/acceptance/interfaces/run; }
 tier_speed() { with_module stock tests/bench/run quick; }
 tier_powercuts() { with_module stock tests/system/powercuts 2; }
 
