@@ -3,8 +3,8 @@
 #
 # Tiers of selftest parts: the module in one guest.
 
-add_tier check selftests 260 "Clusters, netlink, permissions, the kernel API, and 2,000 hostile
-	messages and datagrams. The guest has two CPUs and slub_debug."
+add_tier check selftests 260 "Clusters, netlink, permissions, the kernel API, 10,000 hostile
+	messages and 2,000 datagrams. The guest has two CPUs and slub_debug."
 add_tier check storage 140 "Disks that fail, lose writes, corrupt data or are mixed up."
 add_tier check protocol 170 "Modes, leader transfer, membership, full journals, trimming,
 	deduplication and repeated commands. The guards of the quorum, of a node's files and of a

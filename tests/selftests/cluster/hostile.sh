@@ -10,7 +10,10 @@ small | full) many=2000 each=2000 disks=30 ;;
 lab) many=10000 each=10000 disks=200 ;;
 long) many=1000000 each=50000 disks=50000 ;;
 esac
-messages=${messages:-$many}
+# Timing decides which requests succeed.  Among 2,000, several commands succeed once or never.
+requests=$each
+[ "$size" != full ] || requests=10000
+messages=${messages:-$((many > requests ? many : requests))}
 datagrams=${datagrams:-$many}
 starts=${starts:-$disks}
 seed=${seed:-1}
@@ -115,7 +118,7 @@ member_lies() {
 network_up 3
 : >/tmp/tally
 ok "callers have a place of their own" callers_begin
-rounds $messages "netlink messages, nearly right or not" callers_ask
+each=$requests rounds "$messages" "netlink messages, nearly right or not" callers_ask
 ok "each command that was asked for often was accepted, too" each_was_accepted
 if [ $starts -gt 0 ]; then
 	ok "a node whose disk will hold anything" a_used_disk
