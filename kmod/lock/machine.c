@@ -55,11 +55,12 @@ static void set_state(struct lock_machine *m, struct lock_claim *claim, enum pax
 }
 
 /* @owner must be random: ids are never reused. */
-void lock_init(struct lock_machine *m, u16 node, u64 owner)
+void lock_init(struct lock_machine *m, u16 node, u64 owner, u32 election_ms)
 {
 	memset(m, 0, sizeof(*m));
 	m->node = node;
 	m->owner = owner;
+	m->retry_ms = election_ms < LOCK_RETRY_MS ? election_ms : LOCK_RETRY_MS;
 }
 
 /* Returns false if this node has too many claims, or the machine has halted. */
@@ -295,8 +296,8 @@ static void set_challenge(struct lock_machine *m, struct lock_row *row, u64 chal
 {
 	row->request.challenge = challenge;
 	row->changed = now;
-	/* A node that has just refuted a challenge is not challenged again at once. */
-	row->retry = (struct lock_retry) { .time = challenge ? 0 : now + LOCK_RETRY_MS };
+	/* The pause after a REFUTE ends before the owner can have been silent for a timeout. */
+	row->retry = (struct lock_retry) { .time = challenge ? 0 : now + m->retry_ms };
 	m->changes++;
 }
 
@@ -397,7 +398,7 @@ static void add_command(struct lock_machine *m, struct lock_output *out, enum lo
 	if (op == LOCK_NONE || now < retry->time || retry->number > m->answered + m->refused ||
 	    out->commands == LOCK_COMMANDS)
 		return;
-	*retry = (struct lock_retry) { .time = now + LOCK_RETRY_MS, .number = ++m->submitted };
+	*retry = (struct lock_retry) { .time = now + m->retry_ms, .number = ++m->submitted };
 	lock_entry_put(out->command[out->commands], &entry);
 	lock_request_put(out->command[out->commands++], 0, request);
 }

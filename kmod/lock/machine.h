@@ -12,7 +12,7 @@
 #define LOCK_RENEW_MS		500
 #define LOCK_SHORT_LEASE_MS	2500	/* a shorter lease is renewed more often */
 #define LOCK_LEASE_MIN_MS	500
-#define LOCK_RETRY_MS		1000	/* a command is repeated until it takes effect */
+#define LOCK_RETRY_MS		1000	/* the limit of lock_machine.retry_ms */
 #define LOCK_BARRIER_MAX_MS	10000	/* a barrier in flight keeps the module loaded */
 #define LOCK_AUDIT_MS		60000	/* a waiter challenges even a holder that looks healthy */
 #define LOCK_TURN_MAX_MS	(2 * LOCK_BARRIER_MAX_MS)	/* see struct lock_turn */
@@ -63,6 +63,7 @@ struct lock_machine {
 
 	u16 node;
 	u64 owner, serial;
+	u32 retry_ms;			/* between a row's commands, until one takes effect */
 	struct lock_claim *claims;
 	unsigned int claim_count;
 
@@ -125,7 +126,7 @@ static inline u32 lock_tick_ms(u32 election_ms)
 	return ms < 20 ? 20 : ms > 100 ? 100 : ms;
 }
 
-void lock_init(struct lock_machine *m, u16 node, u64 owner);
+void lock_init(struct lock_machine *m, u16 node, u64 owner, u32 election_ms);
 bool lock_add(struct lock_machine *m, struct lock_claim *claim);
 void lock_remove(struct lock_machine *m, struct lock_claim *claim);
 void lock_collect(struct lock_machine *m, struct lock_claim *claim, u64 now);

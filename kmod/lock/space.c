@@ -362,7 +362,7 @@ static int create_space(struct net *net, struct paxos_group *group, const char *
 	INIT_WORK(&space->end, end_work);
 	init_waitqueue_head(&space->wait);
 	spin_lock_init(&space->lock);
-	lock_init(&space->machine, status.node, get_random_u64());
+	lock_init(&space->machine, status.node, get_random_u64(), status.election_ms);
 
 	err = paxos_group_pin(group, &space->user);
 	if (err)

@@ -85,7 +85,7 @@ static void check_checkpoint(const struct world *w)
 	u64 base;
 	u32 i;
 
-	lock_init(&copy, NODE + 1, OWNER + 1);
+	lock_init(&copy, NODE + 1, OWNER + 1, 1000);
 	must(lock_entry_parse(value, lock_save(m, value, m->slot), &base) == 1);
 	lock_restore(&copy, value, 1);
 	must(copy.slot == m->slot && copy.count == m->count);

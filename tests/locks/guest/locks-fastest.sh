@@ -33,11 +33,12 @@ never_overlap() {
 		take_over $round || return
 	done
 	note "the take-overs took, in ms: $(xargs <durations)"
+	holds "$(sort -n durations | tail -n 1) <= 1000"
 }
 
 modprobe tun
 timing="--heartbeat 20 --election 100" begin_locks "the fastest profile"
 lock_options="--lease 0.5 --margin 0.1 --address $floating"
-scenario "neither commands nor addresses overlap in $rounds take-overs" never_overlap
+scenario "$rounds take-overs need at most 1 s each, and neither commands nor addresses overlap" never_overlap
 lock_options=
 end_locks

@@ -53,7 +53,7 @@ static void direct_init(struct direct *d, u16 node, u64 owner)
 			.node = node + view.members, .voter = true, .up = true, .listed = true,
 			.runs = true, .size = 16 << 20,
 		};
-	lock_init(&d->machine, node, owner);
+	lock_init(&d->machine, node, owner, view.election_ms);
 	sm_init(&d->sm, &ops, d, 0, ring, d->buffer);
 	sm_look(&d->sm, &view);
 }

@@ -265,7 +265,7 @@ static void attach(struct host *host)
 	host->life = host->node->life;
 	host->barrier = 0;
 	host->barrier_retry = 0;
-	lock_init(&host->machine, host->node->id, sim_random(host->sim));
+	lock_init(&host->machine, host->node->id, sim_random(host->sim), host->node->election_ms);
 	driver_close(host->driver);
 	driver_open(host->driver, &log_ops, host);
 	if (cluster.short_interval)

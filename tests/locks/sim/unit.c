@@ -439,7 +439,7 @@ static void a_request_of_an_earlier_attach_is_not_inherited(void)
 
 	begin();
 	add(&old);
-	lock_init(m, NODE, OWNER + 1);
+	lock_init(m, NODE, OWNER + 1, 1000);
 	add(&new);
 	command(LOCK_ACQUIRE, old.request);
 	barrier();
@@ -476,20 +476,29 @@ static void a_follower_takes_over_duties_that_are_overdue(void)
 	expect(proposal() == LOCK_CHECKPOINT);
 }
 
-static void a_silent_node_is_challenged_at_once_unless_it_has_just_refuted(void)
+static void expect_pause_after_refuting(u32 election_ms, u32 pause_ms)
 {
 	struct lock_view view = alone;
 
 	view.leads = true;
 	begin();
+	lock_init(m, NODE, OWNER, election_ms);
 	command(LOCK_ACQUIRE, remote(1));
 	barrier();
 	expect(step(&view) == LOCK_CHALLENGE);
 	command(LOCK_CHALLENGE, remote(1));
 	command(LOCK_REFUTE, remote(1));
+	d.now += pause_ms - 1;
 	expect(step(&view) == LOCK_NONE);
-	d.now += LOCK_RETRY_MS;
+	d.now++;
 	expect(step(&view) == LOCK_CHALLENGE);
+}
+
+static void a_silent_node_is_challenged_at_once_unless_it_has_just_refuted(void)
+{
+	expect_pause_after_refuting(100, 100);
+	expect_pause_after_refuting(1000, 1000);
+	expect_pause_after_refuting(4000, 1000);
 }
 
 /* ---- turns ---- */
