@@ -265,9 +265,7 @@ int floating_prepare(struct floating *floating, const struct floating_list *list
 		return EXIT_DONE;
 	code = check_addresses(list) ?: check_members(list, group) ?: open_events(floating) ?:
 	       open_device(floating);
-	if (code)
-		floating_close(floating);
-	else
+	if (!code)
 		survey(floating);
 	return code;
 }
@@ -386,5 +384,4 @@ void floating_close(struct floating *floating)
 		close(floating->fd[i]);
 		floating->fd[i] = -1;
 	}
-	floating->assigned = false;
 }

@@ -37,7 +37,7 @@ struct floating {
 
 /*
  * Checks the addresses and creates their device, still without them.  Returns an exit status.
- * A link that is down is not an error, but a fault.
+ * A link that is down is a fault, not an error.  Call floating_close() even after a failure.
  */
 int floating_prepare(struct floating *floating, const struct floating_list *list,
 		     const char *group);

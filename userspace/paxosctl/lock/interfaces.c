@@ -78,8 +78,7 @@ int interfaces_sysctl(const char *family, const char *interface, const char *nam
 	file = fopen(path, "re");
 	if (!file)
 		return 0;
-	if (fscanf(file, "%d", &value) != 1)
-		value = 0;
+	(void)!fscanf(file, "%d", &value);
 	fclose(file);
 	return value;
 }

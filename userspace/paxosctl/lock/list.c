@@ -23,10 +23,9 @@ struct line {
 };
 
 struct listing {
-	struct paxos_lock_table head;
+	struct lock_queue queue;
 	struct line line[PAXOS_LOCK_REQUESTS_MAX];
 	unsigned int count;
-	bool detailed;
 };
 
 static const struct line *listing_end(const struct listing *listing)
@@ -47,15 +46,13 @@ static int compare_lines(const void *left, const void *right)
 /* Lists lock @name (NULL: all), with each holder directly before its waiters and absent hosts. */
 static int read_listing(const char *group, const char *name, int device, struct listing *listing)
 {
-	struct lock_queue queue;
-	int code = lock_queue_refresh(group, device, &queue);
+	struct lock_queue *queue = &listing->queue;
+	int code = lock_queue_refresh(group, device, queue);
 
 	if (code)
 		return code;
-	listing->head = queue.head;
-	listing->detailed = queue.detailed;
 	listing->count = 0;
-	for (const struct paxos_lock_detail *row = queue.row; row < lock_queue_end(&queue); row++) {
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++) {
 		struct line line = { .row = *row };
 		struct note note;
 
@@ -65,7 +62,7 @@ static int read_listing(const char *group, const char *name, int device, struct 
 		} else if (row->entry.flags & PAXOS_LOCK_NOTE) {
 			continue;
 		}
-		line.movable = note_exists(&queue, row->entry.name, NOTE_MOVABLE,
+		line.movable = note_exists(queue, row->entry.name, NOTE_MOVABLE,
 					   row->entry.node, 0);
 		if (!name || !strcmp(line.row.entry.name, name))
 			listing->line[listing->count++] = line;
@@ -89,7 +86,7 @@ static json_t *line_json(const struct listing *listing, const struct line *line)
 				   "challenged", entry->flags & PAXOS_LOCK_CHALLENGED,
 				   "movable", line->movable);
 	json_object_set_new(object, "age_ms",
-			    listing->detailed ? json_integer(line->row.age_ms) : json_null());
+			    listing->queue.detailed ? json_integer(line->row.age_ms) : json_null());
 	if (!line->absence)
 		json_object_set_new(object, "pid",
 				    line->row.pid ? json_integer(line->row.pid) : json_null());
@@ -98,7 +95,7 @@ static json_t *line_json(const struct listing *listing, const struct line *line)
 
 static json_t *listing_json(const char *group, const struct listing *listing)
 {
-	const struct paxos_lock_table *head = &listing->head;
+	const struct paxos_lock_table *head = &listing->queue.head;
 	json_t *locks = json_array(), *absent = json_array(), *waiters = NULL;
 	char cluster[UUID_TEXT_MAX];
 
@@ -139,7 +136,7 @@ static void add_row(struct table *rows, const struct listing *listing, const str
 			   holds ? "held" : "waiting", challenged ? ", challenged" : "");
 	}
 	table_cell(rows, COLOR_NONE, "%s",
-		   listing->detailed ? text_age(line->row.age_ms, age) : "-");
+		   listing->queue.detailed ? text_age(line->row.age_ms, age) : "-");
 	if (line->row.pid && !line->absence)
 		table_cell(rows, COLOR_NONE, "%u", line->row.pid);
 	else
@@ -164,8 +161,8 @@ static void print_holders(const struct listing *listing)
 		const struct paxos_lock_entry *entry = &line->row.entry;
 
 		/* A stale table still has the holders that this host has killed. */
-		if (listing->head.health != PAXOS_LOCK_CURRENT && listing->detailed &&
-		    entry->node == listing->head.node && !line->row.left_ms)
+		if (listing->queue.head.health != PAXOS_LOCK_CURRENT && listing->queue.detailed &&
+		    entry->node == listing->queue.head.node && !line->row.left_ms)
 			continue;
 		if (entry->flags & PAXOS_LOCK_FIRST)
 			printf("%s %u %" PRIu64 "\n", entry->name, entry->node,
@@ -179,8 +176,8 @@ static void print_listing(const char *group, const char *name, const struct list
 		print_json(listing_json(group, listing));
 		return;
 	}
-	if (listing->head.health != PAXOS_LOCK_CURRENT)
-		warning("the list may be stale: %s", lock_health_text(listing->head.health));
+	if (listing->queue.head.health != PAXOS_LOCK_CURRENT)
+		warning("the list may be stale: %s", lock_health_text(listing->queue.head.health));
 	if (settings.brief)
 		print_holders(listing);
 	else if (listing->count)
@@ -194,7 +191,7 @@ static void print_listing(const char *group, const char *name, const struct list
 /* Ages do not count. */
 static bool looks_same(const struct listing *a, const struct listing *b)
 {
-	bool same = a->head.health == b->head.health && a->count == b->count;
+	bool same = a->queue.head.health == b->queue.head.health && a->count == b->count;
 
 	for (unsigned int i = 0; same && i < a->count; i++)
 		same = !memcmp(&a->line[i].row.entry, &b->line[i].row.entry,
@@ -235,12 +232,11 @@ static int locks_run(const struct args *args)
 {
 	const char *name = args->count > 1 ? args->word[1] : NULL;
 	int device, code = args_words(args, 1, 2);
-	struct lock_queue queue;
 	struct listing listing;
 
 	if (!code && name)
 		code = lock_check_name(args, name);
-	code = code ?: lock_table_open(args->word[0], &device, &queue);
+	code = code ?: lock_table_open(args->word[0], &device, &listing.queue);
 	if (code)
 		return code;
 	code = read_listing(args->word[0], name, device, &listing);

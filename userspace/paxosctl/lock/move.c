@@ -36,9 +36,8 @@ static int not_queueing(const struct move *move, const char *verb)
 /* The target and every request ahead of it must take part. */
 static int check_way(const struct move *move, const struct paxos_lock_detail *target)
 {
-	for (const struct paxos_lock_detail *row = move->queue.row;
-	     row < lock_queue_end(&move->queue); row++) {
-		if (row > target || !lock_row_requests(row, move->name))
+	for (const struct paxos_lock_detail *row = move->queue.row; row <= target; row++) {
+		if (!lock_row_requests(row, move->name))
 			continue;
 		if (row->entry.flags & PAXOS_LOCK_CHALLENGED)
 			return fail(EXIT_REFUSED, "cannot move lock %s: node %u is not answering",
