@@ -38,7 +38,7 @@ forget() { at 4 ip neigh flush dev eth1; }
 
 answers() { at 4 ping -q -c 1 -W 1 "$1"; } # address
 
-mac_of() { at "$1" ip -o link show eth1 | sed 's/.*link.ether \([^ ]*\).*/\1/'; } # host
+mac_of() { at "$1" ip -o link show "${2:-eth1}" | sed 's/.*link.ether \([^ ]*\).*/\1/'; } # host [link]
 
 served_by() { # host [address...]
 	local address
@@ -136,6 +136,34 @@ port_is_dead() {
 		ip link set w1 nomaster && follows b a && served_by 2
 }
 
+# The set-up that the guide recommends needs no check.
+shared_port_is_dead() {
+	local status=0
+	lock_options="--address 10.1.0.100/24" pair 1 && answers 10.1.0.100 &&
+		ip link set v1 nomaster && follows b a && answers 10.1.0.100 &&
+		at 4 ip neigh show 10.1.0.100 | grep "$(mac_of 2 eth0)" || status=1
+	ip link set v1 master br0 && return $status
+}
+
+# Job a's keeper has waited for the RTNL lock for some of these seconds when the command runs.
+after_rtnl_was_held() { # seconds command...
+	local keeper status=0
+	keeper=$(pid_of a paxos-keeper) && dmsetup suspend disk5 || return
+	at 1 lockload rtnl "$(disk_of 5)" &
+	sleep "$1" && grep '^State:.D' "/proc/$keeper/status" && "${@:2}" || status=1
+	dmsetup resume disk5 && wait $! && return $status
+}
+
+# Afterwards, a keeper that does not run has only the usual time again.
+survives_rtnl() {
+	local began
+	floats && after_rtnl_was_held 15 runs a && forget && served_by 1 && began=$(now_ms) &&
+		kill -STOP "$(pid_of a paxos-keeper)" && follows b a &&
+		holds "$(recorded b first) - $began <= 5500"
+}
+
+rtnl_wait_is_limited() { floats && after_rtnl_was_held 67 is_gone a && follows b a && served_by 2; }
+
 # As a network manager does when it applies its settings again.
 bounce() { # host
 	at "$1" ip link set eth1 down && sleep 2 && repair_service_network
@@ -188,6 +216,9 @@ address_scenario "they leave a host where their device was deleted" \
 	moves_after 'cannot restore' at 1 ip link del paxoslock0
 address_scenario "they leave a host that begins to ignore ARP requests" arp_is_ignored
 address_scenario "with a check, they leave a host whose switch port is dead" port_is_dead
+address_scenario "without a check, they do so if the group uses that port" shared_port_is_dead
+address_scenario "they stay while the RTNL lock is held for longer than the lease" survives_rtnl
+address_scenario "but not for more than a minute" rtnl_wait_is_limited
 address_scenario "they stay if the host's own address returns at once" own_address_returns
 address_scenario "they survive a restart of the waiter's link, and then of the holder's" both_links_bounce
 address_scenario "a host queues only once its link works" waits_for_its_link

@@ -43,7 +43,6 @@ static enum note_kind judge(struct fitness *fitness)
 
 void fitness_serve(struct fitness *fitness)
 {
-	floating_serve(&fitness->floating);
 	for (int i = 0; i < CHECK_ROLES; i++)
 		check_serve(&fitness->check[i]);
 	if (now_us() >= fitness->backoff_us)

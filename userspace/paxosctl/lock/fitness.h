@@ -22,11 +22,11 @@ struct fitness {
 	char why[160];
 };
 
-/* The caller prepares @floating, and begins the checks. */
+/* The caller prepares and serves @floating, and begins the checks. */
 void fitness_begin(struct fitness *fitness, const struct lock_request *request);
-/* Handles what is due, and judges the host again.  It may be called at any time. */
+/* Serves the checks, and judges the host again.  It may be called at any time. */
 void fitness_serve(struct fitness *fitness);
-/* Fills @fds, and returns the now_us() at which fitness_serve() is due without an event. */
+/* Fills @fds, and returns the now_us() at which serving is due without an event. */
 uint64_t fitness_sources(const struct fitness *fitness, struct pollfd fds[FITNESS_FDS]);
 
 #endif

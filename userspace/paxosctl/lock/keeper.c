@@ -24,6 +24,7 @@
 /* A lock can be granted with part of its lease gone, just before the next renewal. */
 #define FIRST_RENEWAL_US 1000000
 #define FEED_EVERY_US 1000000
+#define RTNL_WAIT_MS 60000
 
 struct posting {
 	enum note_kind kind;
@@ -70,8 +71,20 @@ static int listen_to_waiter(const struct keeper *keeper)
 	return length == sizeof(message) ? message : EPIPE;
 }
 
+/* While the command should run, lets it outlast this process for lock_feed_ms() or @least_ms. */
+static void feed(const struct keeper *keeper, uint32_t least_ms)
+{
+	if (lock_is_supervised(keeper->request) && keeper->attempt->report->started &&
+	    !keeper->attempt->report->stopping)
+		stop_feed(keeper->attempt->device, MAX(lock_feed_ms(keeper->request), least_ms));
+}
+
 static void refresh(struct keeper *keeper)
 {
+	/* This can wait for the RTNL lock.  So would a hand-over, so a kill would gain nothing. */
+	feed(keeper, keeper->request->addresses.count ? RTNL_WAIT_MS : 0);
+	floating_serve(&keeper->fitness.floating);
+	feed(keeper, 0);
 	fitness_serve(&keeper->fitness);
 	if (keeper->device >= 0)
 		lock_queue_read(keeper->device, &keeper->queue);
@@ -252,7 +265,7 @@ static bool must_stop_rest(const struct lock_attempt *attempt)
 	       !stop_await(&attempt->stop, now_us() + STOP_LEFTOVER_MS * 1000);
 }
 
-/* Stops the command if there is a reason, and otherwise feeds the fence. */
+/* Stops the command if there is a reason. */
 static void judge_holder(struct keeper *keeper)
 {
 	const struct lock_request *request = keeper->request;
@@ -278,8 +291,6 @@ static void judge_holder(struct keeper *keeper)
 	} else if (now_us() >= keeper->grace_us) {
 		give_up(keeper, request->grace_ms,
 			"its lease has not been renewed, and is about to expire");
-	} else if (lock_is_supervised(request)) {
-		stop_feed(keeper->attempt->device, lock_feed_ms(request));
 	}
 }
 

@@ -11,10 +11,14 @@
  *	lockload expiry COUNT STEP_MS MARGIN_MS
  *					start COUNT holders whose leases differ by STEP_MS, and
  *					print "held".  After SIGUSR1, check which were killed
+ *	lockload rtnl DISK		hold the RTNL lock until this suspended disk is resumed
  */
+#include <net/if.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
 #include <time.h>
 
 #include "lockdev.h"
@@ -270,6 +274,16 @@ static int race_expiry(int count, int step_ms, int margin_ms)
 	return 0;
 }
 
+/* The kernel holds the lock while it fills the buffer, whose page it must first read. */
+static int hold_rtnl(const char *disk)
+{
+	struct ifconf list = { .ifc_len = getpagesize() };
+
+	list.ifc_buf = mmap(NULL, list.ifc_len, PROT_READ | PROT_WRITE, MAP_PRIVATE,
+			    must(open(disk, O_RDONLY), disk), 0);
+	return must(ioctl(socket(AF_INET, SOCK_DGRAM, 0), SIOCGIFCONF, &list), "SIOCGIFCONF");
+}
+
 int main(int argc, char **argv)
 {
 	const char *mode = argc > 2 ? argv[1] : "";
@@ -282,6 +296,8 @@ int main(int argc, char **argv)
 		return race_detach(count);
 	if (!strcmp(mode, "expiry") && argc == 5)
 		return race_expiry(count, atoi(argv[3]), atoi(argv[4]));
+	if (!strcmp(mode, "rtnl"))
+		return hold_rtnl(argv[2]);
 	child = lockdev_fork(&cgroup);
 	if (child)
 		return lockdev_wait(child);
@@ -291,5 +307,5 @@ int main(int argc, char **argv)
 		return churn(cgroup, count);
 	if (!strcmp(mode, "flood"))
 		return flood(cgroup, count);
-	errx(2, "usage: lockload fill|churn|flood|close|detach|expiry COUNT ...");
+	errx(2, "usage: lockload fill|churn|flood|close|detach|expiry|rtnl ...");
 }
