@@ -28,6 +28,8 @@ add_tier lab redis-health 140 "PAXOS.HEALTH, Sentinel discovery and paxosctl agr
 	under load, on a hung disk, and with stopped or crashing servers."
 add_tier long redis-clients 330 "Five client libraries and HAProxy leave a failed host in time, and
 	four job queues survive a kill. Installs them from Debian and npm."
+add_tier long redis-million 3000 "A million generated commands on Redis 7.0, and another on the
+	newest Redis, which is skipped without micromamba."
 add_tier long redis-speed 1000 "Redis throughput, and the cost of divergence checks."
 
 need history redis-transfer redis-servers
@@ -118,7 +120,7 @@ redis_tests_of() { # server
 		return
 	}
 	case $1 in
-	*-newest) tests+=(scripts cases pipelines versions restarts states batches caching permissions) ;;&
+	*-newest) tests+=(scripts cases pipelines versions restarts states batches caching permissions skew) ;;&
 	redis-*) tests+=(fields) ;;&
 	redis-trixie) tests+=("clocks --fields") ;;
 	esac
@@ -128,6 +130,17 @@ redis_tests_of() { # server
 	echo "# $1"
 	REDIS_SERVER=$program tests/redis/run "${tests[@]}" &&
 		NEWER_SERVER=$program tests/redis/run "verdicts --mixed $program" switch
+}
+
+# A step has more than two commands on average.
+tier_redis-million() {
+	local program runs=("differential "{101..148}" 10000")
+	tests/redis/run "${runs[@]}" || return
+	if program=$(redis_program redis-newest); then
+		REDIS_SERVER=$program tests/redis/run "${runs[@]}"
+	else
+		[ $? = 77 ] && echo "ok - redis-newest # SKIP it cannot be installed on this machine"
+	fi
 }
 
 tier_redis-servers() {
