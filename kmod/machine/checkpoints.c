@@ -97,6 +97,7 @@ bool sm_part_is_valid(const struct sm_header *header, u32 length)
 static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 {
 	const u8 *buffer = sm->checkpoints.buffer;
+	__le64 known = sm_updates_last_id(sm);
 	u32 prefix = prefix_of(sm);
 
 	if (sm_fail(sm, SM_FAULT_RESTORE,
@@ -108,7 +109,7 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 	sm->cost = checkpoint->cost;
 	sm->freed = checkpoint->cost;
 	sm->restoring = 0;
-	sm_updates_restored(sm);
+	sm_updates_restored(sm, known);
 	return true;
 }
 

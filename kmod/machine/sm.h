@@ -213,7 +213,8 @@ void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_hea
 		  u32 length);
 bool sm_updates_are_valid(const u8 *data, u32 length);
 bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length);
-void sm_updates_restored(struct sm *sm);
+__le64 sm_updates_last_id(const struct sm *sm);
+void sm_updates_restored(struct sm *sm, __le64 known);
 bool sm_updates_next(struct sm *sm, struct sm_request *request);
 bool sm_part_is_valid(const struct sm_header *header, u32 length);
 bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length);

@@ -163,15 +163,37 @@ bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *d
 	return true;
 }
 
-/* @sm->writers has come from a checkpoint, which may contain updates of this machine. */
-void sm_updates_restored(struct sm *sm)
+/* The last id of the node under which this machine writes. */
+__le64 sm_updates_last_id(const struct sm *sm)
+{
+	return last_id(&sm->writers, sm->updates.node);
+}
+
+/*
+ * Has another machine written under this one's node since its last id was @known?  The node's disk
+ * may have moved to another host, after which this host has joined as a new node.
+ */
+static bool is_succeeded(const struct sm *sm, __le64 known)
+{
+	__le64 last = sm_updates_last_id(sm);
+
+	return sm->updates.node != sm->view.member[0].node && last != known &&
+	       !own_position(sm, last);
+}
+
+/*
+ * @sm->writers has come from a checkpoint, which may contain updates of this machine.  @known is
+ * the result of sm_updates_last_id() before that.
+ */
+void sm_updates_restored(struct sm *sm, __le64 known)
 {
 	const struct sm_updates *u = &sm->updates;
 
 	sm->offset = 0;
 	if (u->doubt <= u->acked)
 		return;
-	if (sm->writers.evicted && find_writer(&sm->writers, u->node) == SM_WRITERS)
+	if ((sm->writers.evicted && find_writer(&sm->writers, u->node) == SM_WRITERS) ||
+	    is_succeeded(sm, known))
 		sm_fail(sm, SM_FAULT_LOG, -ESTALE);
 	else
 		acknowledge(sm, own_position(sm, last_id(&sm->writers, u->node)));

@@ -395,6 +395,46 @@ static void an_evicted_writer_in_doubt_halts(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, restore_after(SM_WRITERS)->error, -ESTALE);
 }
 
+/* Host a has update y in doubt when its node moves to host b.  It then returns as a new node. */
+static const struct paxos_machine_info *rejoin(bool chosen, const char *successor)
+{
+	const struct sm_request *entry;
+
+	choose(a, batch(a, "x"));
+	entry = batch(a, "y");
+	if (chosen)
+		choose(NULL, entry);
+	sm_answer(&a->sm, SM_LANE_UPDATES, -ESHUTDOWN, 0, bench->now_ms);
+	sm_detach(&a->sm);
+	a->view.member[0].node = 3;
+	open_as(b, 1);
+	if (*successor)
+		choose(b, batch(b, successor));
+	sm_trimmed(&a->sm, want_checkpoint() + 1);
+	drain(b);
+	bench->now_ms += SM_RETRY_MS;
+	drain(a);
+	return follow(a);
+}
+
+static void a_moved_node_repeats_nothing(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, rejoin(true, "z")->error, -ESTALE);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz");
+}
+
+static void a_new_node_finds_its_earlier_update(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, rejoin(true, "")->acknowledged, 2ull);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
+}
+
+static void a_new_node_repeats_its_lost_update(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, rejoin(false, "")->acknowledged, 2ull);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
+}
+
 /* ---- checkpoints ---- */
 
 /* Host a fails after one part.  Returns the number of parts that host b then writes. */
@@ -587,6 +627,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_evicted_writer_repeats_nothing),
 	KUNIT_CASE(a_checkpoint_acknowledges_updates),
 	KUNIT_CASE(an_evicted_writer_in_doubt_halts),
+	KUNIT_CASE(a_moved_node_repeats_nothing),
+	KUNIT_CASE(a_new_node_finds_its_earlier_update),
+	KUNIT_CASE(a_new_node_repeats_its_lost_update),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
