@@ -371,12 +371,22 @@ static int callers_limit(enum paxos_kind kind)
 	return PAXOS_CALLERS_MAX + (kind == PAXOS_KIND_BARRIER ? 1 : 2) * CALLERS_RESERVE;
 }
 
+/* A foreign value can halt a state machine, and a trim can discard its only checkpoint. */
+static bool is_reserved(const struct paxos_group *group, enum paxos_kind kind)
+{
+	return group->kernel == PAXOS_KERNEL_MACHINE &&
+	       (kind == PAXOS_KIND_PROPOSE || kind == PAXOS_KIND_TRIM ||
+		kind == PAXOS_KIND_INSTALLED);
+}
+
 static int submit_call(struct call *call)
 {
 	struct paxos_group *group = call->group;
 	LIST_HEAD(requests);
 	int err = -ENOBUFS;
 
+	if (is_reserved(group, call->request.kind))
+		return -EPERM;
 	list_add(&call->request.list, &requests);
 	/* The callback may run at once, and put the last reference to the group. */
 	rcu_read_lock();
@@ -395,14 +405,14 @@ static int submit_call(struct call *call)
  */
 static int submit_async(struct call *call, struct module *owner, paxos_done_fn done, void *ctx)
 {
-	int err = -ENODEV;
+	int err = done ? -ENODEV : -EINVAL;
 
 	if (!call)
 		return -ENOMEM;
 	call->owner = owner;
 	call->done = done;
 	call->ctx = ctx;
-	if (!try_module_get(owner))
+	if (!done || !try_module_get(owner))
 		goto free;
 	err = submit_call(call);
 	if (!err)
@@ -434,10 +444,10 @@ static int check_proposal(const struct paxos_proposal *proposal)
  * @ctx: passed to @done
  *
  * Context: any that @gfp allows.
- * Return: 0: the proposal was queued; -EINVAL: the value is empty, or only one of client and
- * sequence is set; -EMSGSIZE: the value is longer than PAXOS_VALUE_MAX; -ENOMEM; -ENOBUFS: the
- * group has too many requests in flight; -ENODEV: the owner module is being unloaded;
- * -ESHUTDOWN: the group was deleted.
+ * Return: 0: the proposal was queued; -EINVAL: @done is NULL, the value is empty, or only one of
+ * client and sequence is set; -EMSGSIZE: the value is longer than PAXOS_VALUE_MAX; -ENOMEM;
+ * -ENOBUFS: the group has too many requests in flight; -ENODEV: the owner module is being unloaded;
+ * -ESHUTDOWN: the group was deleted; -EPERM: it has `kernel = machine`.
  */
 int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *proposal,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
@@ -462,7 +472,7 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
  * @ctx: passed to @done
  *
  * Context: any that @gfp allows.
- * Return: as for paxos_propose_async().
+ * Return: 0; -EINVAL, -ENOMEM, -ENOBUFS, -ENODEV, -ESHUTDOWN as for paxos_propose_async().
  */
 int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct module *owner,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
@@ -502,7 +512,11 @@ static int submit_and_wait(struct call *call, u64 *slot)
 	refcount_set(&sync_call->refs, 2);
 	init_completion(&sync_call->answered);
 	call->request.done = sync_call_done;
-	err = submit_call(call);
+	/* In a paxos_done_fn, the engine would wait for itself, and not even time out. */
+	if (current == call->group->thread && !READ_ONCE(call->group->gone))
+		err = -EDEADLK;
+	else
+		err = submit_call(call);
 	if (err) {
 		call_free(call);
 		return err;
@@ -530,10 +544,10 @@ static int submit_and_wait(struct call *call, u64 *slot)
  * @slot: on success, set to the slot that the value was chosen in; may be NULL
  *
  * Context: process; sleeps, and a fatal signal ends the wait.  Not from a paxos_done_fn.
- * Return: 0; -EINVAL, -EMSGSIZE, -ENOMEM, -ENOBUFS as for paxos_propose_async(); -ETIMEDOUT,
- * -EINTR (killed), -EIO (this node was suspended) or -ESHUTDOWN (the group was deleted): the
- * outcome is unknown; -EHOSTUNREACH: the proposal was withdrawn before it left this node; -ENOSPC:
- * the journal is full.
+ * Return: 0; -EINVAL, -EMSGSIZE, -ENOMEM, -ENOBUFS, -EPERM as for paxos_propose_async();
+ * -ETIMEDOUT, -EINTR (killed), -EIO (this node was suspended) or -ESHUTDOWN (the group was
+ * deleted): the outcome is unknown; -EHOSTUNREACH: the proposal was withdrawn before it left this
+ * node; -ENOSPC: the journal is full.
  */
 int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 		  unsigned long timeout, u64 *slot)
@@ -589,9 +603,10 @@ static int run_command(struct paxos_group *group, enum paxos_kind kind, u64 slot
  *
  * Context: process; sleeps until the trim point is durable, and a fatal signal ends the wait.
  * Not from a paxos_done_fn.
- * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -EINTR; -ETIMEDOUT;
- * -ERANGE: this node has not delivered @slot yet; -ENOSPC: the journal is full, and this trim would
- * free too little; -EUCLEAN: a slot at or below @slot is corrupt; -EIO: the disk failed.
+ * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN, -EPERM as for paxos_propose_async(); -EINTR;
+ * -ETIMEDOUT; -ERANGE: this node has not delivered @slot yet; -ENOSPC: the journal is full, and
+ * this trim would free too little; -EUCLEAN: a slot at or below @slot is corrupt; -EIO: the disk
+ * failed.
  */
 int paxos_trim(struct paxos_group *group, u64 slot)
 {
@@ -605,9 +620,9 @@ int paxos_trim(struct paxos_group *group, u64 slot)
  *
  * Context: process; sleeps until the membership and deduplication table for @slot has been fetched
  * from a peer and is durable.  A fatal signal ends the wait.  Not from a paxos_done_fn.
- * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -EINTR; -EINVAL: @slot is
- * 0 or too large; -ERANGE: no reachable peer knows @slot to be chosen; -ESTALE: @slot is below
- * every peer's trim point; -EHOSTUNREACH: no peer replies; -ETIMEDOUT; -EIO: the disk failed.
+ * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN, -EPERM as for paxos_propose_async(); -EINTR; -EINVAL:
+ * @slot is 0 or too large; -ERANGE: no reachable peer knows @slot to be chosen; -ESTALE: @slot is
+ * below every peer's trim point; -EHOSTUNREACH: no peer replies; -ETIMEDOUT; -EIO: the disk failed.
  */
 int paxos_snapshot_installed(struct paxos_group *group, u64 slot)
 {

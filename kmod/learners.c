@@ -9,6 +9,8 @@
  * A learner holds group->readers only during each read.  The teardown of a group therefore waits
  * for reads but not for callbacks, and the learner's next read fails with -ESHUTDOWN.
  */
+#define pr_fmt(fmt) "paxos: " fmt
+
 #include <linux/sched.h>
 
 #include "../include/linux/paxos.h"
@@ -101,6 +103,12 @@ static int deliver_slot(struct paxos_learner *learner, const struct paxos_chosen
 	return learner->ops->value(learner->ctx, &learned);
 }
 
+/* A callback's positive result would deliver the same slot forever. */
+static int as_errno(int result)
+{
+	return result > 0 ? -EINVAL : result;
+}
+
 /* Process the next slot.  Return 1 if there may be more, 0 if there is none, or -errno. */
 static int learn_one(struct paxos_learner *learner)
 {
@@ -112,9 +120,10 @@ static int learn_one(struct paxos_learner *learner)
 	if (err == PAXOS_NOT_YET)
 		return 0;
 	if (err == -ESTALE) {
-		err = learner->ops->trimmed(learner->ctx, first);
+		if (learner->ops->trimmed)
+			err = learner->ops->trimmed(learner->ctx, first);
 		if (err)
-			return err;
+			return as_errno(err);
 		learner->next = first;
 		return 1;
 	}
@@ -123,7 +132,7 @@ static int learn_one(struct paxos_learner *learner)
 	err = deliver_slot(learner, &chosen);
 	paxos_buf_put(chosen.entry.value.buf);
 	if (err)
-		return err;
+		return as_errno(err);
 	learner->next++;
 	return 1;
 }
@@ -149,7 +158,11 @@ static void learn_work(struct work_struct *work)
 		queue_delayed_work(learner->queue, &learner->work, RETRY_DELAY);
 	} else if (more < 0) {
 		learner->ended = true;
-		learner->ops->stopped(learner->ctx, more);
+		if (learner->ops->stopped)
+			learner->ops->stopped(learner->ctx, more);
+		else
+			pr_warn_ratelimited("group %s: learner %ps has stopped with error %d\n",
+					    learner->group->name, learner->ops->value, more);
 	}
 	paxos_memory_end(memory);
 }
@@ -161,14 +174,14 @@ static void learn_work(struct work_struct *work)
  * @learner: has @ops and @ctx set; owned by paxos.ko until paxos_learn_stop() returns
  *
  * Context: process.
- * Return: 0; -EINVAL: @from is 0 or @ops is NULL; -ESHUTDOWN: the group was deleted.
+ * Return: 0; -EINVAL: @from is 0, or there is no value(); -ESHUTDOWN: the group was deleted.
  */
 int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner *learner)
 {
 	struct paxos_learners *learners = &group->learners;
 	int err = 0;
 
-	if (!from || !learner->ops)
+	if (!from || !learner->ops || !learner->ops->value)
 		return -EINVAL;
 	INIT_DELAYED_WORK(&learner->work, learn_work);
 	learner->group = group;

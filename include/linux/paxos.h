@@ -48,7 +48,8 @@ struct paxos_proposal {
  * @slot: if @err is 0, the slot that the value was chosen in, or the barrier's slot
  *
  * Called exactly once, in process context, with no lock held.  It may call paxos_propose_async()
- * again, and may put the group.
+ * again, and may put the group.  It must not call a function that waits for the group, such as
+ * paxos_propose(), which normally fails with -EDEADLK there.
  */
 typedef void (*paxos_done_fn)(void *ctx, int err, u64 slot);
 
@@ -200,9 +201,9 @@ struct paxos_learned {
  *	of another callback, or the error from reading a slot.  This is the last call, and is not
  *	made if paxos_learn_stop() came first
  *
- * All three callbacks are required, and their errors are negative errnos.  They run one at a time,
- * in process context, with no lock held.  They may sleep and may propose, but must not call
- * paxos_learn_stop().
+ * The callbacks run one at a time, in process context, with no lock held.  They may sleep and may
+ * propose, but must not call paxos_learn_stop().  A positive result stops the learner with -EINVAL.
+ * Without @trimmed, a trimmed slot stops it with -ESTALE.  Without @stopped, the error is logged.
  */
 struct paxos_learner_ops {
 	int (*value)(void *ctx, const struct paxos_learned *learned);

@@ -38,6 +38,10 @@ calls_on_ended_group() {
 
 ok "the API works in interrupts, under locks and in its callbacks" calls_on_running_group
 ok "a queue full of proposals takes barriers and trims" refuses 0 "256 barriers, trim 0" context_log
+ok "a learner's missing callback or positive result is an error" \
+	refuses 0 "no value -22, no stopped 0, no trimmed -116, positive -22" context_log
+ok "a done callback must exist, and cannot wait" refuses 0 "none -22, waiting -35" context_log
+ok "only a state machine changes its log" refuses 0 "propose -1, trim -1, snapshot -1" context_log
 ok "the API works in pernet operations and netdevice notifiers" calls_from_other_namespace
 ok "the API fails cleanly during and after the exit of the group's namespace" calls_on_ended_group
 ok "no kernel warning" no_warning

@@ -73,6 +73,7 @@ foreign_log() {
 
 ok "updates wait for the group in a bounded queue" queues_without_group
 ok "processes can neither propose nor trim" eval '! px 1 propose kv x && ! px 1 trim kv 1'
+ok "nor can another module" refuses 1 'not permitted' at 1 insmod /paxos_tail.ko group=kv
 ok "a node returns from behind the trim points, with its queue" returns_from_behind
 ok "updates keep their order under loss and through new leaders" keeps_order
 ok "a new host gets the table" joins

@@ -431,6 +431,70 @@ static void check_full_queue(void)
 	wait_for_answers();
 }
 
+static int returns_length(void *ctx, const struct paxos_learned *learned)
+{
+	return learned->length;
+}
+
+static void note_error(void *ctx, int err)
+{
+	*(int *)ctx = err;
+}
+
+/* Returns the error that refuses or stops the learner, or 0 if it cannot be told. */
+static int run_learner(const struct paxos_learner_ops *ops, u64 from)
+{
+	unsigned long end = jiffies + TIMEOUT;
+	struct paxos_learner *learner;
+	int stopped = 0, err;
+
+	learner = kzalloc(sizeof(*learner), GFP_KERNEL);
+	if (!learner)
+		return -ENOMEM;
+	learner->ops = ops;
+	learner->ctx = &stopped;
+	err = paxos_learn_start(group, from, learner);
+	if (!err) {
+		while (!READ_ONCE(learner->ended) && time_before(jiffies, end))
+			msleep(20);
+		paxos_learn_stop(learner);
+		err = learner->ended ? stopped : -ETIMEDOUT;
+	}
+	kfree(learner);
+	return err;
+}
+
+static void waits_in_done(void *ctx, int err, u64 slot)
+{
+	*(int *)ctx = call_propose(NULL);
+	complete(&left);
+}
+
+/* Slot 1 is trimmed, and later ones have values. */
+static void check_mistakes(void)
+{
+	static const struct paxos_learner_ops none = {};
+	static const struct paxos_learner_ops only_value = { .value = returns_length };
+	static const struct paxos_learner_ops no_trimmed = {
+		.value = returns_length, .stopped = note_error,
+	};
+	struct paxos_group *reserved = paxos_group_get(home, "sm");
+	int nested = 0;
+
+	pr_info("learners: no value %d, no stopped %d, no trimmed %d, positive %d\n",
+		run_learner(&none, 2), run_learner(&only_value, 1), run_learner(&no_trimmed, 1),
+		run_learner(&no_trimmed, 2));
+	if (!paxos_barrier_async(group, TIMEOUT, THIS_MODULE, GFP_KERNEL, waits_in_done, &nested))
+		wait_for_completion(&left);
+	pr_info("done: none %d, waiting %d\n",
+		paxos_barrier_async(group, TIMEOUT, NULL, GFP_KERNEL, NULL, NULL), nested);
+	if (reserved)
+		pr_info("machine's log: propose %d, trim %d, snapshot %d\n",
+			paxos_propose(reserved, "value", 5, TIMEOUT, NULL), paxos_trim(reserved, 1),
+			paxos_snapshot_installed(reserved, 1));
+	paxos_group_put(reserved);
+}
+
 /* Readers lose the slot only when the superblocks are written, after the trim has returned. */
 static int trim_first_slot(void)
 {
@@ -480,6 +544,7 @@ static int __init contexts_init(void)
 	wait_for_completion(&left);
 	run_own_contexts();
 	check_full_queue();
+	check_mistakes();
 	err = register_pernet_subsys(&net_ops);
 	if (err)
 		goto release;
