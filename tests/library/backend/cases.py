@@ -6,6 +6,7 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import errno
+import itertools
 import json
 import os
 import pathlib
@@ -162,6 +163,27 @@ def a_signal_handler_that_raises_is_not_wrapped_for_good():
                 process_until_interrupted(one)
         one.submit(b"a")
     equal(signal.signal(signal.SIGALRM, signal.SIG_DFL), interrupt)
+
+
+@case
+def a_signal_handler_may_close_the_handle_at_any_call():
+    def signal_at_zero(_, event, __):
+        if event in ("call", "c_return") and not next(countdown):
+            signal.raise_signal(signal.SIGUSR1)
+
+    signal.signal(signal.SIGUSR1, lambda *_: submitter.close())
+    with Group(1) as group:
+        for count in range(100):
+            submitter, countdown = paxos.Submitter(group.name(1)), itertools.count(-count)
+            with check.assertRaises((paxos.Stopped, paxos.UnknownOutcome, paxos.Refused)):
+                sys.setprofile(signal_at_zero)
+                try:
+                    for _ in range(100):
+                        submitter.info()
+                        submitter.submit(b"a")
+                finally:
+                    sys.setprofile(None)
+    signal.signal(signal.SIGUSR1, signal.SIG_DFL)
 
 
 @case

@@ -288,9 +288,9 @@ class Handle:
             # Recorded first, so that an interrupt cannot make a request start twice.
             number, request = self._waiting.popitem(last=False)
             self._pending[number] = request
-            status = getattr(self._lib, request.function)(self._pointer, *request.arguments, number)
+            status = self._call(getattr(self._lib, request.function), *request.arguments, number)
             if status:
-                del self._pending[number]
+                self._pending.pop(number, None)
             if status == -errno.EAGAIN:
                 self._waiting[number] = request
                 self._waiting.move_to_end(number, last=False)
@@ -298,10 +298,15 @@ class Handle:
             if status:
                 request.finish(Refused(-status, self._message()))
 
+    def _call(self, function: Callable[..., int], *arguments: object) -> int:
+        """A signal handler may close the handle at any call, so none follows the last check."""
+        if not self._pointer:
+            self.check_open()
+        return function(self._pointer, *arguments)
+
     def _query(self, function: Callable[..., int], *arguments: object) -> int:
         with self._lock:
-            self.check_open()
-            if (status := function(self._pointer, *arguments)) < 0:
+            if (status := self._call(function, *arguments)) < 0:
                 raise Error(-status, self._message())
             return status
 
