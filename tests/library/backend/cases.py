@@ -6,10 +6,12 @@ import concurrent.futures
 import contextlib
 import dataclasses
 import errno
+import io
 import itertools
 import json
 import os
 import pathlib
+import resource
 import signal
 import sqlite3
 import sys
@@ -18,6 +20,7 @@ import threading
 import time
 import traceback
 import unittest
+import unittest.mock
 
 import paxos.aio
 from database import Database
@@ -487,6 +490,33 @@ def a_save_that_returns_unfinished_work_fails():
                 check.assertRaises(paxos.Refused, one.snapshot)
                 equal(one.info().saved, 0)
             assert "never awaited" in logs.output[0]
+
+
+def save_is_refused(save, text):
+    with contextlib.closing(Group(1)) as group, check.assertLogs("paxos") as logs:
+        with replica(group, 1, overriding(Journal, save=save)) as one:
+            one.submit(b"a")
+            check.assertRaises(paxos.Refused, one.snapshot)
+            equal(one.info().saved, 0)
+    assert text in logs.output[-1], logs.output
+
+
+@case
+def a_save_fails_although_a_wrapper_ignores_the_write_error():
+    def save(_, file):
+        limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+        resource.setrlimit(resource.RLIMIT_FSIZE, (file.tell() + 10, limits[1]))
+        with unittest.mock.patch("sys.unraisablehook"):
+            json.dump(list(range(100)), io.TextIOWrapper(file))
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+
+    save_is_refused(save, "File too large")
+    save_is_refused(lambda _, file: lambda: save(_, file), "File too large")
+
+
+@case
+def a_save_that_returns_the_state_fails():
+    save_is_refused(lambda self, file: self.values, "not return it")
 
 
 @case

@@ -14,10 +14,11 @@ import warnings
 import weakref
 from collections.abc import Callable, Iterator
 from types import CoroutineType
-from typing import Any, BinaryIO, NamedTuple, cast
+from typing import Any, NamedTuple, cast
 
 from . import _library
 from ._background import Background
+from ._output import output
 from ._signals import Deferral
 from ._synchronous import check_method, check_result
 from ._types import DiskStateMachine, Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
@@ -384,13 +385,15 @@ class Handle:
 
     def on_save(self, fd: int) -> int:
         def begin() -> int:
+            start = os.lseek(fd, 0, os.SEEK_CUR)
             with contextlib.ExitStack() as stack:
-                file = stack.enter_context(open(fd, "wb", closefd=False))
-                work = self._transfer("save", file)
-                if not callable(work):
-                    return 0
-                stack.pop_all()
-            return self._begin_background(functools.partial(_finish_file, work, file))
+                work = self._transfer("save", stack.enter_context(output(fd)))
+                if callable(work):
+                    return self._begin_background(
+                        functools.partial(_finish_file, work, stack.pop_all(), fd))
+            if isinstance(work, bytes | str | dict) and work and os.fstat(fd).st_size == start:
+                raise TypeError("save() must write the state to the file, not return it")
+            return 0
 
         return _try_saving(begin)
 
@@ -434,9 +437,8 @@ class Handle:
             request.finish(kind(-status, message.decode(errors="replace")) if status else None)
 
 
-def _finish_file(work: Callable[[], object], file: BinaryIO) -> None:
+def _finish_file(work: Callable[[], object], file: contextlib.ExitStack, fd: int) -> None:
     with file:
-        fd = file.fileno()
         check_result(work(), "the background function")
     os.fdatasync(fd)        # otherwise the library's own sync would pause the replica
 
