@@ -18,6 +18,8 @@ static void start_servers(unsigned int hosts, bool stored)
 	}
 	expect(finish(host_submit(a, 100)), 0);
 	catch_up(b);
+	a->digested = 0;
+	b->digested = 0;
 }
 
 static void restart_damaged(struct host *host)
@@ -137,7 +139,7 @@ CASE(verify_a_storage_that_started_alone_does_not_win_a_tie)
 	expect(b->error, -EILSEQ);
 }
 
-/* A host that builds its state from the log has no reason to ask for a comparison. */
+/* A host that builds its state from the log wins the tie. */
 CASE(verify_a_storage_that_started_alone_is_compared_later)
 {
 	start_alone_damaged();
@@ -268,6 +270,31 @@ CASE(verify_a_restored_state_is_compared)
 	expect(host_open(c), 0);
 	await(c->error);
 	require(c->error == -EILSEQ && c->restores == 1);
+}
+
+/* For example an existing database, which was copied to the host instead of being imported. */
+static void start_with_data_but_no_position(struct host *host)
+{
+	host_close(host);
+	host_wipe(host);
+	host->storage.damage = 1;
+	expect(host_open(host), 0);
+}
+
+CASE(verify_a_storage_without_a_position_is_compared)
+{
+	start_servers(3, true);
+	start_with_data_but_no_position(c);
+	await(c->error || host_info(c).ready);
+	require(c->error == -EILSEQ && !c->restores && !a->error && !b->error);
+}
+
+CASE(verify_a_storage_without_a_position_reports_a_tie)
+{
+	start_servers(2, true);
+	start_with_data_but_no_position(b);
+	await(host_info(b).ready);
+	require(reports_differ(a, b) && reason_has(b, "differed"));
 }
 
 CASE(verify_a_good_storage_waits_for_the_host_that_agrees)

@@ -288,8 +288,9 @@ static int start(struct paxos *paxos)
 	paxos->replica.applied = stored->slot;
 	memcpy(paxos->replica.log, paxos->view.status.lineage.id, sizeof(paxos->replica.log));
 	stored->started = true;
-	if (stored->synced.slot)
-		verify_require(paxos);
+	/* A storage without a position should be empty, but only a comparison shows that. */
+	verify_require(paxos);
+	paxos->verify.doubt.blank = !stored->synced.slot;
 	trash_remove(&paxos->trash, paxos->store.directory, STORE_SAVING);
 	trash_remove(&paxos->trash, paxos->store.directory, STORE_FETCHING);
 	trash_remove(&paxos->trash, paxos->store.directory, SAVE_TAIL);

@@ -334,8 +334,8 @@ static void await_answers(struct paxos *paxos)
 		return;
 	/* A refused program that keeps being restarted must not stop its only peer as well. */
 	if (digested)
-		judge(paxos, &tally,
-		      checks_storage(paxos) && tally.against > tally.same + tally.discredited);
+		judge(paxos, &tally, checks_storage(paxos) &&
+		      tally.against > tally.same + tally.discredited + verify->doubt.blank);
 	conclude(paxos);
 }
 
@@ -345,7 +345,7 @@ static void watch(struct paxos *paxos)
 	struct doubt *doubt = &paxos->verify.doubt;
 	struct tally tally = count(paxos);
 	bool refuse = checks_storage(paxos) && doubt->digested &&
-		      tally.against > tally.same + was_refused(doubt, tally.rival);
+		      tally.against > tally.same + was_refused(doubt, tally.rival) + doubt->blank;
 
 	/* The first answer may be the wrong one, so wait for the hosts that could outvote it. */
 	if (refuse && !doubt->deadline_us)

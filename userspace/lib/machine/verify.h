@@ -31,6 +31,7 @@ enum verify_phase {
 /* About a state from the storage or from a restore, until another host confirms it. */
 struct doubt {
 	bool exists;
+	bool blank;		/* the storage had no position, so it wins a tie */
 	bool digested;		/* the last comparison was of this state */
 	bool unasked;		/* it is served because no other program was running */
 	uint64_t deadline_us;	/* for further answers, once a host has contradicted it */
@@ -51,7 +52,7 @@ struct verify {
 };
 
 void verify_open(struct paxos *paxos);
-/* Notes that the state was not built from the log. */
+/* Notes that the state may not have been built from the log alone. */
 void verify_require(struct paxos *paxos);
 void verify_step(struct paxos *paxos);
 void verify_chosen(void *paxos, uint64_t number, uint64_t slot);
