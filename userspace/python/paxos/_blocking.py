@@ -88,7 +88,7 @@ class Replica(_Client, Generic[Result]):
         self._run(Request("paxos_read"))
 
     def snapshot(self) -> None:
-        """Save everything applied so far in DIRECTORY/snapshot. A copy of it is a backup."""
+        """Save everything applied so far in DIRECTORY/snapshot. For a backup, read() first."""
         self._run(Request("paxos_snapshot"))
 
     def import_backup(self, path: Path) -> None:

@@ -93,7 +93,7 @@ class Replica(_Client, Generic[Result]):
         await self._run(Request("paxos_read"))
 
     async def snapshot(self) -> None:
-        """Save everything applied so far in DIRECTORY/snapshot. A copy of it is a backup."""
+        """Save everything applied so far in DIRECTORY/snapshot. For a backup, read() first."""
         await self._run(Request("paxos_snapshot"))
 
     async def import_backup(self, path: Path) -> None:
