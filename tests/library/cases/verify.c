@@ -272,6 +272,17 @@ CASE(verify_a_restored_state_is_compared)
 	require(c->error == -EILSEQ && c->restores == 1);
 }
 
+CASE(verify_a_restored_state_is_compared_although_the_old_one_was_confirmed)
+{
+	start_servers(3, true);
+	node_stop(node_of(c));
+	write_bytes_through(a, 2 * CAPACITY);
+	c->storage.damage = 1;
+	node_start(node_of(c), 0);
+	await(c->error);
+	require(c->error == -EILSEQ && c->restores == 1);
+}
+
 /* For example an existing database, which was copied to the host instead of being imported. */
 static void start_with_data_but_no_position(struct host *host)
 {
