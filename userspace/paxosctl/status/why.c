@@ -590,7 +590,7 @@ static void say_unrestored(json_t *list, const struct ipc_status *status)
 	for (unsigned int i = 0; i < status->claims; i++)
 		if (verdict_unrestored(status, &status->claim[i]))
 			say(list, "application '%s' needs a snapshot through slot %" PRIu64
-			    " or later: check that it runs here and on a host that has one; if no host has its data, in memory or in files, restore a backup into a new group; only if this host will never run the application again: paxosctl claim del %s %s",
+			    " or later: check that it runs here and on a host that has one; if no host has its data, in memory or in files, restore a backup: with libpaxos, first import it into this group, which keeps the later values, and otherwise use a new group; only if this host will never run the application again: paxosctl claim del %s %s",
 			    status->claim[i].name, status->first - 1, status->group,
 			    status->claim[i].name);
 }
