@@ -155,5 +155,62 @@ ok "a host joins during a rotation, and adopts no shorter retention" join_during
 ok "a host that replaces its disk resumes its rotation" disk_lost_during_rotation
 ok "a member that has missed the end of a rotation follows" member_misses_rotation
 ok "hosts restart from files that list only former members" only_departed_members
+
+copy_disk() { dd if="$1" of="$2" bs=1M conv=fsync; } # from to
+
+# Host 4 gets a copy of host 1's disk, and first also of its file.
+cloned_host() {
+	wipe 5 && new_group && values 1 5 && stop_node 1 && rebuild 4 &&
+		copy_disk "$(disk_of 1)" "$(disk_of 4)" && run_on 1 up && settled 3 1 2 || return
+	sed "s,/host1/,/host4/,; s,$(disk_of 1),$(disk_of 4)," "$(conf 1)" >"$(conf 4)"
+	refuses 2 "node 1 is running at" join 4 --force && rm "$(conf 4)" &&
+		refuses 2 "running on another host" join 4 10.1.0.2 && join 4 10.1.0.2 --force &&
+		is "1 2 3 4" voter_ids 2 && px 1 member remove kv 4 && wipe 4
+}
+
+restored_disk() {
+	local i
+	stop_node 2 && copy_disk "$(disk_of 2)" /tmp/old.img || return
+	for i in 1 2; do run_on 2 up && values 2 1 && settled 3 1 2 3 && stop_node 2 || return; done
+	copy_disk /tmp/old.img "$(disk_of 2)" && rm /tmp/old.img &&
+		refuses 0 "has lost durable state" join 2 --force && settled 3 1 2 3
+}
+
+# At first, the quorum needs the damaged node.
+corrupt_superblocks() {
+	stop_node 1 && comes_true 20 says unreachable health 2 1 && stop_node 3 &&
+		dd if=/dev/zero of="$(disk_of 3)" bs=8k count=1 oflag=direct &&
+		refuses 4 "has no quorum" join 3 --force && run_on 1 up && is_well 1 && is_well 2 &&
+		refuses 2 "superblocks are corrupt; erasing" join 3 && join 3 --force && settled 3 1 2 3
+}
+
+newer_backup() {
+	local i
+	new_group && px 1 propose kv early && px 1 backup kv /tmp/host1/early.img && values 1 5 &&
+		px 1 backup kv /tmp/host1/late.img || return
+	for i in 1 2 3; do stop_node $i || return; done
+	blank 1 && run_on 1 recover /tmp/host1/early.img --force &&
+		refuses 2 "may lack values" run_on 1 recover /tmp/host1/late.img --force &&
+		unchanged run_on 1 recover --force && stop_node 1 &&
+		sed -i "s,^device.*,device = /tmp/host1/kv.img," "$(conf 1)" &&
+		run_on 1 recover /tmp/host1/late.img --force && holds_values 1
+}
+
+# The second attempt finds a node of the old cluster.
+create_after_merge() {
+	local i
+	new_group && values 1 5 || return
+	for i in 1 2 3; do stop_node $i || return; done
+	run_on 1 recover "$(disk_of 2)" --to /tmp/host1/kv.img --force && stop_node 1 &&
+		refuses 2 "omit --device" create 1 && run_on 2 up && is_state 2 no-quorum "" &&
+		refuses 2 "omit --device" create 1 && grep -Fx "device = /tmp/host1/kv.img" "$(conf 1)"
+}
+
+begin "disks that must not be used"
+ok "a clone of a member joins only as a new node" cloned_host
+ok "one command replaces a restored disk" restored_disk
+ok "a disk with corrupt superblocks is replaced, but only with a quorum" corrupt_superblocks
+ok "a newer backup is not taken for a repetition of the recovery" newer_backup
+ok "create does not return to the disk from before a merge" create_after_merge
 begin "end of enroll-upkeep"
 ok "the kernel has no complaint" no_warning

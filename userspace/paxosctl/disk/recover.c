@@ -25,6 +25,7 @@
 #include "layout.h"
 #include "procedures.h"
 #include "salvage.h"
+#include "survey.h"
 
 #define LISTEN_ELECTIONS 3	/* election timeouts, for peers to appear or to time out */
 
@@ -97,6 +98,43 @@ static int find_result(struct recovery *recovery, bool *done)
 	if (!seen->good && !is_files_cluster(conf, seen->super->cluster))
 		code = complete_superblocks(recovery);
 	*done = seen->good && seen->outcome == OUTCOME_OK && seen->voters == 1 && seen->is_voter;
+	return code;
+}
+
+/* Would a merge with @disk have ended later than the salvage @super, or diverged later? */
+static bool adds_to(const struct survey *disk, const struct paxos_super *super)
+{
+	uint64_t identical = le64_to_cpu(super->ancestor[0].through);
+	const struct survey_entry *next = identical ? survey_entry(disk, identical + 1) : NULL;
+
+	return memcmp(disk->seen->super->cluster, super->ancestor[0].cluster, 16) ||
+	       port_max(disk->last, disk->commit) >= le64_to_cpu(super->alone) ||
+	       (next && next->chosen && next->copy.sequence);
+}
+
+/* A run with a newer backup or a further disk is no repetition, and must not report success. */
+static int check_same_sources(const struct recovery *recovery)
+{
+	const struct salvage_request *request = &recovery->request;
+	const struct paxos_super *super = recovery->seen.super;
+	int code = EXIT_DONE;
+
+	for (unsigned int i = 0; !code && i < request->sources; i++) {
+		struct survey disk;
+
+		code = survey_peek(&disk, request->source[i]);
+		if (!code && adds_to(&disk, super))
+			code = fail(EXIT_REFUSED, "%s is already recovered, and may lack values that %s has, so keep both. To continue without those, name no disk. To recover again, without the values written since, %s a blank device or a new file, and name every old disk",
+				    recovery->path, request->source[i],
+				    device_same(recovery->path, recovery->conf.device) ?
+				    "stop the node, omit --to, set device in its file to" :
+				    "give --to");
+		survey_close(&disk);
+	}
+	if (!code && request->sources &&
+	    le64_to_cpu(super->ancestor[0].through) + 1 < le64_to_cpu(super->alone))
+		warning("%s is already recovered, so the disks are not merged again",
+			recovery->path);
 	return code;
 }
 
@@ -393,9 +431,8 @@ static int recover(struct recovery *recovery)
 	code = code ?: find_own(recovery) ?: find_result(recovery, &done);
 	if (code)
 		return code;
-	if (!done)
-		code = salvage(recovery);
-	else if (!device_same(recovery->path, conf->device))
+	code = done ? check_same_sources(recovery) : salvage(recovery);
+	if (!code && done && !device_same(recovery->path, conf->device))
 		code = adopt(recovery);
 	code = code ?: configure(recovery) ?: node_start(conf, &recovery->status) ?:
 	       node_wait(conf, "voter") ?: record_address(recovery);

@@ -124,6 +124,8 @@ static int apply_paths(struct host *host)
 	const char *slash = strrchr(conf->path, '/');
 	char *directory = must(*conf->path == '/' ? strdup("") : get_current_dir_name());
 
+	host->other_device = host->device && conf->add.device &&
+			     !device_same(host->device, conf->add.device);
 	if (!conf->add.device && snprintf(conf->device, sizeof(conf->device), "%s/%s.journal",
 					  marker_directory(), conf->group) > 0)
 		conf->add.device = conf->device;

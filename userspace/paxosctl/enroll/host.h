@@ -25,6 +25,7 @@ struct host {
 	struct conf conf;		/* the file with the options applied, or only those */
 	bool configured;		/* the file exists */
 	const char *differs;		/* a setting that an option changes; NULL: none */
+	bool other_device;		/* --device is not the file's */
 	struct conf_peer own;		/* this host's addresses, as far as they are known */
 	struct device_label disk;	/* no node: the device holds none */
 	bool erased;			/* by this command */

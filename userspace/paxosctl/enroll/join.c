@@ -10,6 +10,7 @@
  */
 #include <endian.h>
 #include <inttypes.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -38,6 +39,24 @@ static uint8_t standing(const struct host *host)
 	const struct paxos_join_answer *answer = &host->roster.answer;
 
 	return host_holds(host, answer->cluster) ? answer->standing : PAXOS_STANDING_UNKNOWN;
+}
+
+static bool is_running(const struct host *host)
+{
+	struct ipc_status status;
+
+	return !ipc_status(host->ipc, host->conf.group, &status);
+}
+
+/* The member with the id of this host's disk; NULL if there is none. */
+static const struct roster_member *own_member(const struct host *host)
+{
+	const struct roster *roster = &host->roster;
+
+	for (unsigned int i = 0; i < roster->members; i++)
+		if (roster->member[i].node == host->disk.node)
+			return &roster->member[i];
+	return NULL;
 }
 
 static int require_sponsor(const struct host *host)
@@ -80,11 +99,12 @@ static int parse_replaced(const struct host *host, struct conf_peer *named)
 	return EXIT_DONE;
 }
 
-/* Does @member answer at this host's address, although it is not the node on this host's disk? */
+/* Does @member answer at this host's address, although it is not this host's node? */
 static bool runs_elsewhere(const struct host *host, const struct roster_member *member)
 {
 	return member->answers && address_equal(&member->first, &host->own.address) &&
-	       !(host_holds(host, host->roster.answer.cluster) && host->disk.node == member->node);
+	       !(host_holds(host, host->roster.answer.cluster) && member == own_member(host) &&
+		 is_running(host));
 }
 
 /* A member at this host's address is a predecessor of its node, and cannot run any more. */
@@ -231,13 +251,28 @@ static int renew(struct host *host, const char *why)
 	return code;
 }
 
+/* Is it a stopped member whose superblocks do not allow a start? */
+static bool is_damaged(const struct host *host)
+{
+	return standing(host) == PAXOS_STANDING_MEMBER && !is_running(host) &&
+	       device_is_overwritten(host->conf.add.device, host->disk.cluster, host->disk.node, 0);
+}
+
+/* Is it a copy of a running member's disk, as in a cloned VM? */
+static bool is_copy(const struct host *host)
+{
+	return own_member(host) && own_member(host)->answers && !is_running(host);
+}
+
 /* Why the disk cannot become or remain a member; NULL if it may. */
 static const char *obstacle(const struct host *host)
 {
 	bool able = roster_says(&host->roster, PAXOS_JOIN_ABLE);
 
+	if (is_damaged(host))
+		return "whose superblocks are corrupt";
 	if (standing(host) == PAXOS_STANDING_MEMBER)
-		return NULL;
+		return is_copy(host) ? "which is running on another host" : NULL;
 	if (standing(host) == PAXOS_STANDING_REMOVED)
 		return "which was removed";
 	if (standing(host) == PAXOS_STANDING_TAKEN)
@@ -249,6 +284,15 @@ static const char *obstacle(const struct host *host)
 
 static int prepare(struct host *host)
 {
+	/* The members' quorum may still count a node that has just stopped. */
+	if (is_damaged(host)) {
+		int code;
+
+		poll(NULL, 0, 2 * le32toh(host->roster.answer.election_ms));
+		code = roster_fetch(&host->roster, &host->disk);
+		if (code)
+			return code;
+	}
 	if (obstacle(host))
 		return renew(host, obstacle(host));
 	if (host_owns_disk(host))
@@ -312,6 +356,22 @@ static void ask_own_node(struct host *host, union address listen)
 	roster_add_seed(&host->roster, &listen);
 }
 
+/* A node learns that its disk is a stale copy only when it hears from a member. */
+static int await_contact(const struct host *host, struct ipc_status *status)
+{
+	uint64_t end_us = now_us() + 2000ull * conf_election_ms(&host->conf);
+
+	for (;; usleep(RETRY_MS * 1000)) {
+		int error = ipc_status(host->ipc, host->conf.group, status);
+
+		if (error)
+			return ipc_fail(host->ipc, error);
+		if (status->state != PAXOS_STATE_NO_QUORUM || now_us() >= end_us ||
+		    !roster_says(&host->roster, PAXOS_JOIN_ABLE))
+			return EXIT_DONE;
+	}
+}
+
 static int become_member(struct host *host)
 {
 	struct ipc_status status;
@@ -322,7 +382,7 @@ static int become_member(struct host *host)
 		if (code)
 			return code;
 		ask_own_node(host, status.listen);
-		code = await_addition(host);
+		code = await_addition(host) ?: await_contact(host, &status);
 		if (code || (!obstacle(host) && status.state != PAXOS_STATE_FORGOTTEN))
 			return code;
 		code = renew(host, obstacle(host) ?: "which has lost durable state");
@@ -351,10 +411,7 @@ static int catch_up(struct host *host)
 
 static bool is_voter(const struct host *host)
 {
-	for (unsigned int i = 0; i < host->roster.members; i++)
-		if (host->roster.member[i].node == host->disk.node)
-			return host->roster.member[i].voter;
-	return false;
+	return own_member(host) && own_member(host)->voter;
 }
 
 /* The promotion comes last, so a voter has nothing left to do. */

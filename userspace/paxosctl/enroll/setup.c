@@ -173,10 +173,16 @@ static char *conf_text(const struct host *host, const struct conf_peer *peer, un
 int host_configure(struct host *host, const uint8_t cluster[16], uint16_t node,
 		   const struct conf_peer *peer, unsigned int peers)
 {
-	struct conf *conf = &host->conf, *parsed = must(malloc(sizeof(*parsed)));
+	struct conf *conf = &host->conf, *parsed;
 	char *text, *copy;
 	int code;
 
+	/* A command from before "recover --to" still names the disk with the old log. */
+	if (host->other_device && host->disk.node && !host_owns_disk(host))
+		return conf_fail(conf, EXIT_REFUSED, 0,
+				 "%s holds a node of another cluster than this file's, perhaps from before a recovery, and starting it could continue a second log: omit --device",
+				 conf->add.device);
+	parsed = must(malloc(sizeof(*parsed)));
 	memcpy(conf->add.cluster, cluster, sizeof(conf->add.cluster));
 	conf->line[SETTING(cluster)] = 1;
 	conf->add.node = node;
