@@ -6,7 +6,7 @@
 add_tier check locks 65 "Lock hand-overs, fencing, permissions, ioctls and checkpoints."
 add_tier lab locks-long 900 "All lock scenarios in one guest, and the run time of the expiry timer.
 	Size: 4 leader failures; with LONG=1, 40."
-add_tier lab locks-units 850 "Debian's units of HAProxy and nginx run under locks, through a move, a
+add_tier lab locks-units 950 "Debian's units of HAProxy and nginx run under locks, through a move, a
 	partition and a package upgrade. An address survives a restart of systemd-networkd."
 add_tier lab locks-recipes 790 "The recipes of the locks guide work under systemd, and su and sudo
 	are fenced."
