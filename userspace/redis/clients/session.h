@@ -27,7 +27,6 @@ struct session {
 	bool broken;		/* something was refused: nothing will be done */
 	bool undelivered;	/* its last command has not reached the wrapper */
 	bool writes, grows;	/* one of its commands may */
-	bool needs_ttls;	/* one of its commands does */
 	int database;		/* before */
 	struct bytes asked;	/* all commands, as the client sent them */
 	struct queued queued;

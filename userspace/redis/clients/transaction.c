@@ -58,7 +58,6 @@ void transaction_end(struct session *session)
 	session->broken = false;
 	session->writes = false;
 	session->grows = false;
-	session->needs_ttls = false;
 }
 
 void transaction_break(struct session *session)
@@ -240,7 +239,7 @@ int transaction_batch(struct redis_ctx *ctx, struct queued *queued)
 {
 	struct exec *exec = must(calloc(1, sizeof(*exec)));
 
-	bytes_put_u32(&exec->head, OPERATION_EXEC);
+	bytes_put_u32(&exec->head, OPERATION_EXEC | (queued->needs_ttls ? rules_ttls_flag() : 0));
 	bytes_put_u32(&exec->head, 0);		/* no ACL rules, because it has no scripts */
 	exec->queued = *queued;
 	return submit(ctx, exec, redis.selected_db(ctx));
@@ -260,7 +259,7 @@ static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
 	struct exec *exec = must(calloc(1, sizeof(*exec)));
 
 	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0) |
-				   (session->needs_ttls ? rules_ttls_flag() : 0));
+				   (session->queued.needs_ttls ? rules_ttls_flag() : 0));
 	access_put(&exec->head, ctx);
 	exec->queued = session->queued;
 	session->queued = (struct queued){ 0 };
@@ -318,7 +317,7 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 	entry_pack(ctx, argv, argc, &session->asked);
 	if (session->tracks && (command->class == COMMAND_READ || command->runs_others))
 		tracking_collect(&session->read_keys, argv, argc);
-	session->needs_ttls |= alike_needs_ttls(command, argv, argc);
+	session->queued.needs_ttls |= alike_needs_ttls(command, argv, argc);
 	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);
 	session->writes |= command_may_write(command, argv[0], argc > 1 ? argv[1] : NULL);
 	return redis.answer_status(ctx, "QUEUED");
