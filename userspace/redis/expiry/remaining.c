@@ -141,8 +141,9 @@ static int64_t measured_ms(int64_t stored)
 	struct reader reader = current.measured;
 	int64_t longest = -1;
 
+	/* A faster clock may have given another key this time, so the measurements still count. */
 	if (set->stored == stored && set->slot > current.applied)
-		return MAX(set->ttl_ms, 0);
+		longest = MAX(set->ttl_ms, 0);
 	while (reader.left && !reader.bad) {
 		int64_t its = read_u64(&reader), ms = read_u64(&reader);
 
