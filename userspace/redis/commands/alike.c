@@ -90,28 +90,29 @@ const struct unit *alike_option(const struct redis_string *word)
 	return NULL;
 }
 
-static enum comparison comparison_among(struct redis_string **argv, int argc)
+enum comparison alike_comparison(struct redis_string **options, int count)
 {
-	for (int i = 2; i < argc; i++) {
-		if (is_word(argv[i], "gt"))
+	for (int i = 0; i < count; i++) {
+		if (is_word(options[i], "gt"))
 			return COMPARISON_GREATER;
-		if (is_word(argv[i], "lt"))
+		if (is_word(options[i], "lt"))
 			return COMPARISON_LESS;
 	}
 	return COMPARISON_NONE;
 }
 
-enum comparison alike_comparison(struct redis_string **argv, int argc)
+/* True if the command may compare a relative time with the present TTL. */
+static bool may_compare(struct redis_string **argv, int argc)
 {
-	enum comparison comparison = argc > 3 ? comparison_among(argv, argc) : COMPARISON_NONE;
-	const struct unit *unit = comparison ? alike_unit(argv[0]) : NULL;
+	bool has_option = argc > 3 && alike_comparison(argv + 3, argc - 3);
+	const struct unit *unit = has_option ? alike_unit(argv[0]) : NULL;
 
-	return unit && unit->from_now ? comparison : COMPARISON_NONE;
+	return unit && unit->from_now;
 }
 
 bool alike_needs_ttls(const struct command *command, struct redis_string **argv, int argc)
 {
-	return command->runs_others || (command->alike && alike_comparison(argv, argc));
+	return command->runs_others || (command->alike && may_compare(argv, argc));
 }
 
 int64_t alike_moment(const struct unit *unit, int64_t value)
@@ -140,7 +141,7 @@ static void expire(struct redis_filter *filter)
 	if (!at)
 		return;
 	argv = filter_argv(filter);
-	compares = run.rules >= 4 && alike_comparison(argv, redis.filter_count(filter));
+	compares = run.rules >= 4 && may_compare(argv, redis.filter_count(filter));
 	free(argv);
 	filter_rename(filter, "PEXPIREAT");
 	redis.filter_replace(filter, 2, number(at));
@@ -154,7 +155,7 @@ static int expire_compared(struct redis_ctx *ctx, struct redis_string **argv, in
 	long long wanted;
 
 	if (!redis.to_integer(argv[3], &wanted))
-		remaining_align(ctx, argv[2], NULL, comparison_among(argv + 1, argc - 1), wanted);
+		remaining_align(ctx, argv[2], NULL, alike_comparison(argv + 4, argc - 4), wanted);
 	return call_through(ctx, argv + 1, argc - 1);
 }
 

@@ -22,8 +22,8 @@ const struct unit *alike_unit(const struct redis_string *command);
 const struct unit *alike_option(const struct redis_string *word);
 /* In ms since 1970, by the entry's clock. */
 int64_t alike_moment(const struct unit *unit, int64_t value);
-/* Whether the command compares a relative time with the present TTL, and how. */
-enum comparison alike_comparison(struct redis_string **argv, int argc);
+/* The first GT or LT among these options. */
+enum comparison alike_comparison(struct redis_string **options, int count);
 /* True if the command's result may depend on remaining TTLs: see expiry/remaining.h. */
 bool alike_needs_ttls(const struct command *command, struct redis_string **argv, int argc);
 

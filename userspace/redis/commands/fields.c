@@ -173,11 +173,22 @@ static int end_now(struct redis_ctx *ctx, const struct words *words)
 	return REDIS_OK;
 }
 
+/* GT or LT with a relative time.  The option may precede or follow the names. */
+static enum comparison comparison_of(const struct words *words)
+{
+	int end = words->names_at + words->names;
+
+	if (!words->names || !words->unit || words->unit_at || !words->unit->from_now)
+		return COMPARISON_NONE;
+	return alike_comparison(words->argv + 2, words->names_at - 2) ?:
+	       alike_comparison(words->argv + end, words->argc - end);
+}
+
 /* paxos.hexpire NAME key ... */
 static int set(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct words words = parse(argv + 1, argc - 1);
-	enum comparison comparison = alike_comparison(words.argv, words.argc);
+	enum comparison comparison = comparison_of(&words);
 	int64_t stored = to_store(&words);
 
 	if (!stored)
