@@ -146,10 +146,10 @@ static void expire(struct redis_filter *filter)
 	filter_rename(filter, "PEXPIREAT");
 	redis.filter_replace(filter, 2, number(at));
 	if (compares)
-		filter_prefix(filter, "paxos.expire");
+		filter_prefix(filter, "paxos.compare");
 }
 
-/* paxos.expire PEXPIREAT key time option...: for a relative time with GT or LT. */
+/* paxos.compare PEXPIREAT key time option...: for a relative time with GT or LT. */
 static int expire_compared(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	long long wanted;
@@ -402,7 +402,7 @@ void alike_open(void)
 	command_adapt("getset getdel", get_and_change);
 	command_adapt("copy", copy);
 	command_adapt_in_scripts("time", now);
-	command_add("paxos.expire", -5, expire_compared, "write no-monitor no-slowlog", 2);
+	command_add("paxos.compare", -5, expire_compared, "write no-monitor no-slowlog", 2);
 	command_add("paxos.ttl", 3, answer_ttl, "readonly", 2);
 	command_add("paxos.time", 2, answer_time, "", 0);
 	fields_open();
