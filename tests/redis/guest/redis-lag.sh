@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# A Redis host catches up over a saturated link.  Its node accepts new slots meanwhile, which keep
-# its trims from freeing space, so its journal fills.  Runs in virtual time.
+# A Redis host catches up over a saturated link, and the leader changes.  Its node then accepts new
+# slots, which keep its trims from freeing space, so its journal fills.  Runs in virtual time.
 . ./hosts.sh
 . ./redis/redis-lib.sh
 
@@ -9,14 +9,17 @@ keep=10000
 
 # The gap is larger than the journal, but within the 512 slots that a node accepts ahead.
 misses_writes() {
-	fresh_group && serve_all && is OK rc 1 set a 1 && is 1 rc 3 get a && stop_node 3 &&
-		add_large_keys 480
+	fresh_group && serve_all && is OK rc 1 set a 1 && is 1 rc 3 get a && lead 1 &&
+		stop_node 3 && add_large_keys 480
 }
 
 is_blocked() { reason 3 | grep 'the journal has no space'; }
 
+is_fed() { [ "$(field 3 chosen)" -gt 20 ]; }
+
+# The leader that feeds a node sends it the slots in order.  A new leader also sends the newest.
 fills_its_journal() {
-	load_slow_link && start_node 3 3 || return
+	load_slow_link && start_node 3 3 && comes_true 20 is_fed && lead 2 || return
 	comes_true 40 is_blocked || { px 3 status kv; return 1; }
 }
 
