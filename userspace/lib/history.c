@@ -2,6 +2,9 @@
 /* Questions about a log's identity and claims, answered from a status reply. */
 #include <string.h>
 
+#include <paxos/version.h>
+
+#include "health.h"
 #include "history.h"
 
 bool history_shared(const struct ipc_lineage *lineage, const uint8_t id[16], uint64_t *through)
@@ -45,4 +48,15 @@ const struct ipc_claim *claim_lowest(const struct ipc_status *status)
 		if (!lowest || status->claim[i].slot < lowest->slot)
 			lowest = &status->claim[i];
 	return lowest;
+}
+
+bool reports_pending(const struct ipc_status *status)
+{
+	if (status->version < PAXOS_REPORTS_SINCE)
+		return false;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->member && peer_is_up(at) && at->version >= PAXOS_REPORTS_SINCE &&
+		    !at->reports)
+			return true;
+	return false;
 }

@@ -21,5 +21,7 @@ enum history_match history_match(const struct ipc_lineage *lineage, const uint8_
 /* These return NULL if there is no such claim. */
 const struct ipc_claim *claim_find(const struct ipc_status *status, const char *name);
 const struct ipc_claim *claim_lowest(const struct ipc_status *status);
+/* A reachable member is able to report its claims, but has not done so yet. */
+bool reports_pending(const struct ipc_status *status);
 
 #endif

@@ -304,6 +304,9 @@ void recovery_installed(struct paxos *paxos, int error, uint64_t slot);
 /* True if the node needs a snapshot, and that concerns this handle. */
 bool recovery_needed(const struct paxos *paxos);
 
+/* owner.c: fails the handle if it would be the first replica in another application's group. */
+int owner_check(struct paxos *paxos);
+
 /* trial.c */
 /* These enclose restore().  If the first returns false, restore() must not be called now. */
 bool trial_begin(struct paxos *paxos);

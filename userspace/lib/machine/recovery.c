@@ -233,7 +233,7 @@ void recovery_step(struct paxos *paxos)
 		paxos->recovery.activity = "waiting for the identity of the log";
 		return;
 	}
-	if (stored_check(paxos) || check_history(paxos))
+	if (stored_check(paxos) || check_history(paxos) || owner_check(paxos))
 		return;
 	keeper_claim(paxos);
 	if (trial_needs_peer(paxos)) {

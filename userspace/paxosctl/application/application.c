@@ -174,17 +174,6 @@ bool has_application(const struct ipc_status *status)
 	return application_next(status, &(struct application) { 0 });
 }
 
-bool reports_pending(const struct ipc_status *status)
-{
-	if (status->version < PAXOS_REPORTS_SINCE)
-		return false;
-	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		if (at->member && peer_is_up(at) && at->version >= PAXOS_REPORTS_SINCE &&
-		    !at->reports)
-			return true;
-	return false;
-}
-
 bool replica_cannot_save(const struct replica *replica)
 {
 	const char *error = replica_error(replica);

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_APPLICATION_H
 #define PAXOSCTL_APPLICATION_H
 
-#include "../../lib/ipc.h"
+#include "../../lib/history.h"
 
 enum condition {
 	CONDITION_UNKNOWN,	/* the host is down, or has an older module */
@@ -49,8 +49,6 @@ bool application_next(const struct ipc_status *status, struct application *app);
 
 /* Some host has an application. */
 bool has_application(const struct ipc_status *status);
-/* A reachable member is able to report its claims, but has not done so yet. */
-bool reports_pending(const struct ipc_status *status);
 
 const char *condition_name(enum condition condition);
 /* Completes a sentence about an application: "has failed". */

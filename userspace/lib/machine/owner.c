@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * Keeps a replica away from another application's group, such as one whose name was mistyped.
+ *
+ * A snapshot lacks the values of other programs, so a trim would destroy them.  Once any host has
+ * the claim, even the nodes without a replica trim.  The log is therefore examined before the first
+ * claim, and a group that has one is accepted.
+ */
+#include <errno.h>
+
+#include "../history.h"
+#include "machine.h"
+
+#define SAMPLE_SLOTS 256
+#define STRAY_MAX 100		/* values among those, for example from a test of a new group */
+
+static unsigned int list_applications(const struct ipc_claim *list, unsigned int claims,
+				      unsigned int unclaimed)
+{
+	unsigned int set = 0;
+
+	/* After the claims, an entry without a report stands for the claim of a silent peer. */
+	for (unsigned int i = 0; i < claims + unclaimed; i++)
+		if ((i < claims || !list[i].reported) && paxos_is_application(list[i].name))
+			set |= 1u << paxos_application_index(list[i].name);
+	return set;
+}
+
+/* The applications that have a claim on any host, as bits by their index. */
+static unsigned int find_applications(const struct ipc_status *status)
+{
+	unsigned int set = list_applications(status->claim, status->claims, status->unclaimed);
+
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		set |= list_applications(at->claim, at->claims, at->unclaimed);
+	return set;
+}
+
+static int count_foreign(void *count, uint64_t slot, const void *value, size_t size)
+{
+	struct reader reader = { .at = value, .left = size };
+	struct entry_head head;
+
+	(void)slot;
+	*(unsigned int *)count += value && !entry_read_head(&reader, &machine_format, &head);
+	return 0;
+}
+
+/* An unreadable slot ends the sample, because its repair may need this replica's snapshot. */
+static bool has_foreign_values(struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	uint64_t slots = status->delivered + 1 - status->first;
+	unsigned int count = 0;
+
+	if (status->delivered >= status->first + STRAY_MAX)
+		session_read(paxos->session, status->first,
+			     slots < SAMPLE_SLOTS ? slots : SAMPLE_SLOTS, count_foreign, &count);
+	return count > STRAY_MAX;
+}
+
+int owner_check(struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	unsigned int applications = find_applications(status);
+
+	if (!paxos->directory || paxos->replica.applied || machine_saved(paxos) ||
+	    applications & 1u << paxos_application_index(MACHINE_NAME))
+		return 0;
+	if (!applications && !has_foreign_values(paxos))
+		return 0;
+	if (reports_pending(status)) {
+		paxos->recovery.activity = "waiting for the claims of the other hosts";
+		return -EAGAIN;
+	}
+	/* The report of a failure would make that group unhealthy. */
+	reporter_close(&paxos->reporter, 0, REPORTER_CLOSED);
+	return machine_fail(paxos, -EMEDIUMTYPE,
+			    "group %s belongs to another application: check the name. Only if its values may be discarded, run: paxosctl claim set %s "
+			    MACHINE_NAME " 0", status->group, status->group);
+}
