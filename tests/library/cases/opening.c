@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* paxos_open(), and misuse of a handle. */
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "cases.h"
 #include "log/reporter.h"
@@ -265,4 +266,31 @@ CASE(test_values_and_ordinary_claims_do_not_make_a_group_foreign)
 	append_foreign_values(100);
 	start(a);
 	expect(finish(host_submit(a, 100)), 0);
+}
+
+static int save_what_fits(void *user, int fd)
+{
+	off_t start = lseek(fd, 0, SEEK_CUR);
+
+	require(!ftruncate(fd, start + system_fitting(fd, *(size_t *)user, start)));
+	return 0;
+}
+
+CASE(a_save_that_ignores_a_full_disk_is_discarded)
+{
+	struct paxos_options options = plain_options(a->process.disk.path);
+	struct paxos *paxos;
+	size_t size = 0;
+
+	options.save = save_what_fits;
+	options.user = &size;
+	a->process.disk.capacity = 100 * KIB;
+	enter(a);
+	expect(paxos_open(&paxos, &options), 0);
+	expect(paxos_read(paxos, NULL) ?: paxos_wait(paxos), 0);
+	size = 200 * KIB;
+	expect(paxos_snapshot(paxos, NULL) ?: paxos_wait(paxos), -ENOSPC);
+	size = 50 * KIB;
+	expect(paxos_snapshot(paxos, NULL) ?: paxos_wait(paxos), 0);
+	paxos_close(paxos);
 }

@@ -129,6 +129,7 @@ CASE(a_fetched_snapshot_is_ignored_after_an_older_version_used_the_directory)
 	host_close(c);
 	disk_write(&c->process.disk, "snapshot.fetched", fetched);
 	start(c);
+	await(!has_file(c, "snapshot.saving"));
 	require(!has_file(c, "snapshot."));
 	free(fetched.data);
 }

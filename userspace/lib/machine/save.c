@@ -15,6 +15,7 @@
 #define DURABLE_US 2000000	/* a node with a failed disk must not prevent a backup */
 #define FOLLOW_SLOTS 256	/* in one step */
 #define HEADROOM_BYTES (256u << 20)	/* more than a save writes between two checks */
+#define PROBE_BYTES 4096
 #define RESERVE_FRACTION 8	/* of the free space, which a snapshot leaves to the storage */
 
 static const char *describe(int error)
@@ -208,6 +209,14 @@ static int collect(struct paxos *paxos)
 	return result;
 }
 
+/* A program may have ignored a write error.  A full disk or quota then fails this write too. */
+static int probe_space(struct snap *snap, uint64_t size)
+{
+	memset(snap->buffer, 0xff, PROBE_BYTES);
+	return snap_write(snap->fd, snap->buffer, PROBE_BYTES, size) ?:
+	       ftruncate(snap->fd, size) ? -errno : 0;
+}
+
 /* Also checks that the application has not rewound the descriptor. */
 static int measure(struct save *save)
 {
@@ -225,6 +234,9 @@ static int measure(struct save *save)
 	error = snap_read(snap->fd, snap->buffer, sizeof(bytes), 0);
 	if (error || memcmp(bytes, snap->buffer, sizeof(bytes)))
 		return error ?: -ESPIPE;
+	error = probe_space(snap, status.st_size);
+	if (error)
+		return error;
 	snap->header.data_size = status.st_size - snap_data_offset(&snap->header);
 	snap_rewind(snap);
 	snap->end = end;
