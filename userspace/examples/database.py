@@ -28,6 +28,7 @@ The read "PRAGMA foreign_key_check" lists old rows that violate a key.
 import asyncio
 import datetime
 import errno
+import fcntl
 import hashlib
 import json
 import os
@@ -78,6 +79,17 @@ def full_as_enospc() -> Iterator[None]:
         if code(error) == sqlite3.SQLITE_FULL:
             raise OSError(errno.ENOSPC, str(error)) from error
         raise
+
+
+@contextmanager
+def exclusive(path: str) -> Iterator[None]:
+    """Two servers on one file would both apply each write."""
+    with open(path, "rb") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise OSError(errno.EBUSY, f"another server is using {path}") from None
+        yield
 
 
 class Database(paxos.DiskStateMachine[str]):
@@ -246,11 +258,12 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
                 writer.write(b'{"error": "the request is longer than 15 MiB"}\n')
 
     database = Database(file)
-    async with paxos.aio.Replica(group, database, directory, verify_storage=True) as replica:
-        if backup:
-            await replica.import_backup(backup)
-        async with await asyncio.start_unix_server(serve, socket, limit=15 << 20):
-            await replica.serve_forever()
+    with exclusive(file):
+        async with paxos.aio.Replica(group, database, directory, verify_storage=True) as replica:
+            if backup:
+                await replica.import_backup(backup)
+            async with await asyncio.start_unix_server(serve, socket, limit=15 << 20):
+                await replica.serve_forever()
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 
 import asyncio
 import errno
+import fcntl  # noqa: F401
 import gc
 import hashlib  # noqa: F401 (these are for database.py; collect must see them)
 import importlib

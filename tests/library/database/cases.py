@@ -500,6 +500,18 @@ async def hosts_upgrade_one_at_a_time():
             await hosts.write(orphan, node=3)
 
 
+@case
+async def a_second_server_on_one_file_is_refused():
+    async with running(database) as hosts:
+        await hosts.write("CREATE TABLE t(n)")
+        second = database.main(hosts.group.name(2), hosts.path(1), hosts.group.directory(2),
+                               f"{hosts.home}/2.socket")
+        with check.assertRaisesRegex(OSError, "another server is using"):
+            await asyncio.wait_for(second, 30)
+        await hosts.write("INSERT INTO t VALUES (1)")
+        equal(await hosts.read("SELECT n FROM t", node=1), [[1]])
+
+
 def main():
     tap = Tap()
     for function in CASES:
