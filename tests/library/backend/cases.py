@@ -70,6 +70,21 @@ def started(*machines, nodes=3):
 
 
 @case
+def a_used_machine_causes_a_warning_unless_its_directory_resets_it():
+    machine = Journal()
+    with Group() as group:
+        with check.assertNoLogs("paxos"):
+            for count in 1, 2:
+                with replica(group, 1, machine) as one:
+                    equal(one.submit(b"a"), count)
+        for directory in None, group.directory(2):
+            machine.values = b""        # this works, so it is not refused
+            with check.assertLogs("paxos", "WARNING"):
+                with paxos.Replica(group.name(2), machine, directory) as two:
+                    two.read()
+
+
+@case
 def an_idle_replica_lags_until_it_reads():
     with started(Journal(), machine := Journal()) as (_, one, two):
         two.read()

@@ -29,6 +29,8 @@ Bytes = bytes | bytearray | memoryview
 # C sees only these numbers, so it holds no reference to a Python object.
 _numbers = itertools.count(1)
 _handles: "weakref.WeakValueDictionary[int, Handle]" = weakref.WeakValueDictionary()
+# The state machines in memory that have had a replica, by id(), because they need not be hashable.
+_used: "weakref.WeakValueDictionary[int, StateMachine[Any]]" = weakref.WeakValueDictionary()
 
 
 class Simulation(NamedTuple):
@@ -128,6 +130,8 @@ class Handle:
             error = Error(-status, self._message())
             self.close()
             raise error
+        if machine is not None and self._disk is None:
+            _note_use(machine, directory)
         if self._simulation:
             self._simulation.opened(number, self)
 
@@ -485,6 +489,16 @@ def _check_arguments(group: str, machine: StateMachine[Any] | None, directory: P
             raise TypeError(f"{type(machine).__name__} must define save() and restore() to use a "
                             "directory")
         check_method(machine, name)
+
+
+def _note_use(machine: StateMachine[Any], directory: Path | None) -> None:
+    """Only a directory can undo the earlier values. The program may have done that itself."""
+    if id(machine) in _used and (directory is None or not os.listdir(directory)):
+        import logging
+        logging.getLogger("paxos").warning(
+            "this %s had another replica, so values are applied twice unless its state was "
+            "emptied: give each replica a new state machine", type(machine).__name__)
+    _used[id(machine)] = machine
 
 
 def _disown_all() -> None:
