@@ -471,6 +471,8 @@ static void test_presence(void)
 	prints("wait kv safe-to-stop", EXIT_UNKNOWN, "no other host is ready to serve");
 	strcpy(other->report.error, REPORTER_FAILED ": out of memory");
 	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: libpaxos has failed");
+	/* The error itself may ask for the directory to be moved aside. */
+	prints("status kv", EXIT_DONE, "but do not delete its directory");
 
 	begin("a server on a hung disk");
 	two->reason_code = PAXOS_REASON_DISK_HUNG;
