@@ -206,11 +206,18 @@ create_after_merge() {
 		refuses 2 "omit --device" create 1 && grep -Fx "device = /tmp/host1/kv.img" "$(conf 1)"
 }
 
+# Hosts 2 and 3 still have the old disks and the old key, and node 2 runs.
+join_with_old_key() {
+	run_on 1 up && is_well 1 && rotate_all 1 &&
+		refuses 4 "on the named hosts" join 3 10.1.0.1 --force && refuses 5 "no group" px 3 status kv
+}
+
 begin "disks that must not be used"
 ok "a clone of a member joins only as a new node" cloned_host
 ok "one command replaces a restored disk" restored_disk
 ok "a disk with corrupt superblocks is replaced, but only with a quorum" corrupt_superblocks
 ok "a newer backup is not taken for a repetition of the recovery" newer_backup
 ok "create does not return to the disk from before a merge" create_after_merge
+ok "join does not return to the old log if the recovered group has another key" join_with_old_key
 begin "end of enroll-upkeep"
 ok "the kernel has no complaint" no_warning

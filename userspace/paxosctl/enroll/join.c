@@ -530,6 +530,29 @@ int host_join(struct host *host)
 	return code ?: host_finish(host);
 }
 
+/*
+ * The file and the disk may be from before a recovery.  If the recovered group is silent, as it is
+ * to an old key, they would lead this host back to the old log.
+ */
+static int require_named(const struct host *host)
+{
+	struct roster *named;
+	int code;
+
+	if (!host->configured || !host->list.peers)
+		return EXIT_DONE;
+	named = must(calloc(1, sizeof(*named)));
+	memcpy(named->secret, host->roster.secret, sizeof(named->secret));
+	roster_add_peers(named, &host->list);
+	code = roster_fetch(named, NULL);
+	if (!code && !roster_says(named, PAXOS_JOIN_EXISTS))
+		code = fail(EXIT_UNHEALTHY, "no member of group %s answers on the named hosts: check the addresses, the firewall, and that %s is their current key. Name no host only if the group has not been recovered since %s was written",
+			    host->conf.group, host->conf.add.key_file, host->conf.path);
+	explicit_bzero(named, sizeof(*named));
+	free(named);
+	return code;
+}
+
 static int find_and_join(struct host *host)
 {
 	uint8_t key[PAXOS_KEY_SIZE];
@@ -547,7 +570,8 @@ static int find_and_join(struct host *host)
 	if (!code)
 		roster_set_key(&host->roster, key);
 	explicit_bzero(key, sizeof(key));
-	return code ?: roster_fetch(&host->roster, &host->disk) ?: host_join(host);
+	return code ?: require_named(host) ?: roster_fetch(&host->roster, &host->disk) ?:
+	       host_join(host);
 }
 
 static int join_run(const struct args *args)
