@@ -212,6 +212,11 @@ join_with_old_key() {
 		refuses 4 "on the named hosts" join 3 10.1.0.1 --force && refuses 5 "no group" px 3 status kv
 }
 
+recover_with_old_key() {
+	stop_node 2 && cp -p /tmp/new.key "$(key_of 2)" && run_on 2 up &&
+		refuses 2 "node 2 is running with another key" run_on 3 recover --force
+}
+
 begin "disks that must not be used"
 ok "a clone of a member joins only as a new node" cloned_host
 ok "one command replaces a restored disk" restored_disk
@@ -219,5 +224,6 @@ ok "a disk with corrupt superblocks is replaced, but only with a quorum" corrupt
 ok "a newer backup is not taken for a repetition of the recovery" newer_backup
 ok "create does not return to the disk from before a merge" create_after_merge
 ok "join does not return to the old log if the recovered group has another key" join_with_old_key
+ok "recover refuses while a member runs with another key" recover_with_old_key
 begin "end of enroll-upkeep"
 ok "the kernel has no complaint" no_warning

@@ -176,16 +176,32 @@ static bool has_majority(const struct ipc_status *status)
 	       (status->leader && status->leader != status->node);
 }
 
+/* A member whose datagrams have a key that this node lacks is alive, and may have a majority. */
+static int check_keys(const struct ipc_status *status, uint64_t listened_ms)
+{
+	const struct ipc_stray *stray = &status->stray[PAXOS_STRAY_NO_KEY - 1];
+
+	if (!stray->count || stray->ago_ms >= listened_ms)
+		return EXIT_DONE;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->member && !peer_is_up(at) && address_equal(&at->address, &stray->address))
+			return fail(EXIT_REFUSED,
+				    "node %u is running with another key, so group %s may still have a majority: give both hosts the current key, or stop that node if it has no quorum either",
+				    at->node, status->group);
+	return EXIT_DONE;
+}
+
 static int check_lost(struct recovery *recovery)
 {
 	const struct ipc_status *status = &recovery->status;
 	const struct conf *conf = &recovery->conf;
-	int code = node_start(conf, &recovery->status);
+	int listen_ms, code = node_start(conf, &recovery->status);
 
 	if (code)
 		return code;
 	step_wait("listen", "checking that no majority answers");
-	poll(NULL, 0, LISTEN_ELECTIONS * (status->election_ms ?: conf_election_ms(conf)));
+	listen_ms = LISTEN_ELECTIONS * (status->election_ms ?: conf_election_ms(conf));
+	poll(NULL, 0, listen_ms);
 	code = node_look(conf, &recovery->status, &recovery->running);
 	if (code)
 		return code;
@@ -200,7 +216,7 @@ static int check_lost(struct recovery *recovery)
 				    "node %u has slots through %" PRIu64 ", but this node only through %"
 				    PRIu64 ": recover the group there", at->node, at->chosen,
 				    status->chosen);
-	return EXIT_DONE;
+	return check_keys(status, listen_ms);
 }
 
 static void find_hosts(struct recovery *recovery)
