@@ -217,6 +217,11 @@ recover_with_old_key() {
 		refuses 2 "node 2 is running with another key" run_on 3 recover --force
 }
 
+tie_breaker_recovers() {
+	stop_node 2 && stop_node 3 && sed -i '1a leader = never\nretain = 10' "$(conf 3)" &&
+		refuses 0 "retain = 10" run_on 3 recover --force && lacks retain cat "$(conf 3)"
+}
+
 begin "disks that must not be used"
 ok "a clone of a member joins only as a new node" cloned_host
 ok "one command replaces a restored disk" restored_disk
@@ -225,5 +230,6 @@ ok "a newer backup is not taken for a repetition of the recovery" newer_backup
 ok "create does not return to the disk from before a merge" create_after_merge
 ok "join does not return to the old log if the recovered group has another key" join_with_old_key
 ok "recover refuses while a member runs with another key" recover_with_old_key
+ok "a tie-breaker that recovers the group stops discarding the log" tie_breaker_recovers
 begin "end of enroll-upkeep"
 ok "the kernel has no complaint" no_warning

@@ -384,6 +384,12 @@ static int configure(struct recovery *recovery)
 	edit.value[SETTING(node)] = conf->add.node ? node : NULL;
 	edit.value[SETTING(never_lead)] = "";
 	edit.value[SETTING(role)] = "";
+	/* A tie-breaker needed no slots for an application, and hosts that join copy its retain. */
+	if (conf->add.retain && (conf->add.never_lead || recovery->own.never_lead)) {
+		warning("removing the tie-breaker's retain = %" PRIu64 ": set it again only if the servers had it too",
+			conf->add.retain);
+		edit.value[SETTING(retain)] = "";
+	}
 	return edit_apply(conf->path, &edit) ?: conf_read(recovery->args->word[0], conf);
 }
 
