@@ -222,6 +222,17 @@ tie_breaker_recovers() {
 		refuses 0 "retain = 10" run_on 3 recover --force && lacks retain cat "$(conf 3)"
 }
 
+# An older copy replaces the file, as when a backup is restored.
+deleted_journal() {
+	local file=/tmp/host1/kv.img
+	cp $file /tmp/older.img && px 1 propose kv precious && mv /tmp/older.img $file &&
+		comes_true 5 is journal-deleted field 1 reason_code && refuses 2 "only copy" px 1 down kv &&
+		rm $file && refuses 2 "only copy" px 1 down kv --idempotent &&
+		px 1 status kv | grep -o '(umask.*)' | bash && px 1 down kv && run_on 1 up && is_well 1 &&
+		px 1 learn kv --raw | grep precious && rm $file &&
+		comes_true 5 is journal-deleted field 1 reason_code && px 1 down kv --force
+}
+
 begin "disks that must not be used"
 ok "a clone of a member joins only as a new node" cloned_host
 ok "one command replaces a restored disk" restored_disk
@@ -231,5 +242,6 @@ ok "create does not return to the disk from before a merge" create_after_merge
 ok "join does not return to the old log if the recovered group has another key" join_with_old_key
 ok "recover refuses while a member runs with another key" recover_with_old_key
 ok "a tie-breaker that recovers the group stops discarding the log" tie_breaker_recovers
+ok "down keeps a deleted journal until it is written back" deleted_journal
 begin "end of enroll-upkeep"
 ok "the kernel has no complaint" no_warning

@@ -129,6 +129,24 @@ void backing_await_release(const char *path)
 	stays_locked(path);
 }
 
+bool backing_is_copy(const char *path, const char *device)
+{
+	_Alignas(PAXOS_BLOCK_SIZE) char wanted[SCAN_BYTES], found[SCAN_BYTES];
+	/* The module's writes bypass the page cache of a block device. */
+	int loop = open(device, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	int file = backing_is_file(path) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+	ssize_t count;
+	bool same;
+
+	do
+		count = read(loop, wanted, sizeof(wanted));
+	while (count > 0 && read(file, found, count) == count && !memcmp(wanted, found, count));
+	same = !count && !fsync(file);
+	close(file);
+	close(loop);
+	return same;
+}
+
 static int find_directory(struct backing *file)
 {
 	char *copy = must(strdup(file->path));

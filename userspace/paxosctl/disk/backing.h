@@ -19,6 +19,8 @@ bool backing_lock_shared(int fd);
 int backing_check_alias(const char *path, dev_t device);
 /* Waits briefly until the loop device of a group that has stopped lets go of @path. */
 void backing_await_release(const char *path);
+/* Is the file @path a complete, durable copy of the loop device @device, which may be in use? */
+bool backing_is_copy(const char *path, const char *device);
 
 /* A backing file while it is formatted. */
 struct backing {

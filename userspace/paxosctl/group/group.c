@@ -202,6 +202,19 @@ static bool quorum_needs(const struct ipc_status *status)
 	       !status->quorum.safe_to_stop;
 }
 
+/* The loop device of a deleted file ends with the node.  The module's reason names that device. */
+static int check_journal_saved(const struct ipc_status *status)
+{
+	const char *loop = strstr(status->reason, "/dev/");
+
+	if (settings.force || status->reason_code != PAXOS_REASON_JOURNAL_DELETED ||
+	    (loop && backing_is_copy(status->device, loop)))
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED,
+		    "the journal file of group %s was deleted, and stopping the node would discard its only copy: write it back as paxosctl status %s shows, or accept the loss with paxosctl down %s --force",
+		    status->group, status->group, status->group);
+}
+
 static int take_down(struct ipc *ipc, const char *name)
 {
 	struct ipc_status status;
@@ -209,7 +222,7 @@ static int take_down(struct ipc *ipc, const char *name)
 
 	if (error == -ENOENT && settings.idempotent)
 		return EXIT_DONE;
-	code = group_stop(ipc, name);
+	code = (error ? EXIT_DONE : check_journal_saved(&status)) ?: group_stop(ipc, name);
 	if (!code && !error && quorum_needs(&status))
 		warning("group %s has no quorum without node %u, as far as that node knew, and may be unable to commit until a voter returns; before a planned stop, run paxosctl wait %s safe-to-stop",
 			name, status.node, name);
@@ -288,13 +301,16 @@ static int group_list_run(const struct args *args)
 	return EXIT_DONE;
 }
 
+#define DOWN_FORCE "discard a journal whose file was deleted"
+
 COMMAND(down, "down", group_del_run, CATEGORY_SETUP, "GROUP",
-	"stop this node; it stays a member and keeps its data", .example = "kv", .changes = true);
+	"stop this node; it stays a member and keeps its data", .example = "kv", .changes = true,
+	.force = DOWN_FORCE);
 COMMAND(group_add, "group add", group_add_run, CATEGORY_MANUAL,
 	"GROUP (--key-file FILE | --insecure)", "start a node from a formatted disk",
 	.example = "kv --device /dev/vdb --listen 0.0.0.0:7400 --key-file key",
 	.options = group_settings, .changes = true);
 COMMAND(group_del, "group del", group_del_run, CATEGORY_MANUAL, "GROUP",
-	"stop this node, as down does", .example = "kv", .changes = true);
+	"stop this node, as down does", .example = "kv", .changes = true, .force = DOWN_FORCE);
 COMMAND(group_list, "group list", group_list_run, CATEGORY_MANUAL, "",
 	"list the running groups of this network namespace", .example = "");
