@@ -233,6 +233,12 @@ deleted_journal() {
 		comes_true 5 is journal-deleted field 1 reason_code && px 1 down kv --force
 }
 
+stopped_group() {
+	mkdir -p /etc/paxos && touch /etc/paxos/{kv,"not a group"}.conf && px 3 status --check &&
+		touch /etc/paxos/other.conf && refuses 5 "start paxos@other" px 3 status --check &&
+		px 3 status kv --check
+}
+
 begin "disks that must not be used"
 ok "a clone of a member joins only as a new node" cloned_host
 ok "one command replaces a restored disk" restored_disk
@@ -243,5 +249,7 @@ ok "join does not return to the old log if the recovered group has another key" 
 ok "recover refuses while a member runs with another key" recover_with_old_key
 ok "a tie-breaker that recovers the group stops discarding the log" tie_breaker_recovers
 ok "down keeps a deleted journal until it is written back" deleted_journal
+ok "a check of all groups fails if one of them is stopped" stopped_group
+rm -f /etc/paxos/{kv,other,"not a group"}.conf
 begin "end of enroll-upkeep"
 ok "the kernel has no complaint" no_warning

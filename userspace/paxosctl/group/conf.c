@@ -796,3 +796,15 @@ int conf_check(const struct conf *conf)
 		code = check_peer(conf, &conf->peer[i]) ?: check_second(conf, &conf->peer[i]);
 	return code;
 }
+
+bool conf_names_group(const char *file, char group[PAXOS_NAME_MAX + 1])
+{
+	size_t length = strspn(file, CONF_NAME_BYTES);
+	const char *suffix = strrchr(file, '.');
+
+	if (file[length] || *file == '.' || !suffix || strcmp(suffix, ".conf") ||
+	    suffix - file > PAXOS_NAME_MAX)
+		return false;
+	snprintf(group, PAXOS_NAME_MAX + 1, "%.*s", (int)(suffix - file), file);
+	return true;
+}

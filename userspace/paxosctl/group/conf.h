@@ -103,6 +103,9 @@ bool conf_parse_second(const char *value, struct conf_peer *peer);
 /* As address_hint(), for those two. */
 const char *conf_address_hint(const char *value);
 
+/* Is @file named GROUP.conf?  Its contents do not matter: a broken file keeps its group down. */
+bool conf_names_group(const char *file, char group[PAXOS_NAME_MAX + 1]);
+
 /* Parses @text, which is changed, as the future file of group @name. */
 int conf_read_text(const char *name, char *text, struct conf *conf);
 

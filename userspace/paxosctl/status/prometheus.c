@@ -584,19 +584,6 @@ void prometheus_print(const struct observed *groups, unsigned int count)
 	}
 }
 
-/* Is @file named GROUP.conf?  Its contents do not matter: a broken file keeps its group down. */
-static bool names_group(const char *file, char group[PAXOS_NAME_MAX + 1])
-{
-	size_t length = strspn(file, CONF_NAME_BYTES);
-	const char *suffix = strrchr(file, '.');
-
-	if (file[length] || *file == '.' || !suffix || strcmp(suffix, ".conf") ||
-	    suffix - file > PAXOS_NAME_MAX)
-		return false;
-	snprintf(group, PAXOS_NAME_MAX + 1, "%.*s", (int)(suffix - file), file);
-	return true;
-}
-
 static bool is_running(const char *name, const struct observed *groups, unsigned int count)
 {
 	for (unsigned int g = 0; g < count; g++)
@@ -619,7 +606,7 @@ void prometheus_print_host(const struct observed *groups, unsigned int count, co
 	for (unsigned int g = 0; g < count; g++)
 		printf("%s{group=\"%s\"} 1\n", up.name, groups[g].stats.group);
 	while (files && (file = readdir(files)))
-		if (names_group(file->d_name, name) && !is_running(name, groups, count))
+		if (conf_names_group(file->d_name, name) && !is_running(name, groups, count))
 			printf("%s{group=\"%s\"} 0\n", up.name, name);
 	if (files)
 		closedir(files);

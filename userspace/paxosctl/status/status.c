@@ -516,38 +516,43 @@ static int fail_status(struct ipc *ipc, int error, const char *group)
 	return fail(EXIT_MISSING, "no group %s here: " STOPPED_TEXT, group, path, group, group);
 }
 
-static void print_stopped(const struct ipc_status *list, unsigned int count)
+/* Names the groups that have a file but are not in @list.  For a check, each is an error. */
+static int report_stopped(const struct ipc_status *list, unsigned int count, bool checks)
 {
+	char group[PAXOS_NAME_MAX + 1];
+	int code = EXIT_DONE;
 	glob_t files;
 
 	if (glob(CONF_FOLDER "/*.conf", 0, NULL, &files))
-		return;
+		return code;
 	for (char **path = files.gl_pathv; *path; path++) {
-		char *group = must(strdup(strrchr(*path, '/') + 1));
-		bool running = false;
+		bool stopped = conf_names_group(strrchr(*path, '/') + 1, group);
 
-		*strrchr(group, '.') = '\0';
-		for (unsigned int i = 0; i < count; i++)
-			running |= !strcmp(list[i].group, group);
-		if (!running)
+		for (unsigned int i = 0; stopped && i < count; i++)
+			stopped = strcmp(list[i].group, group);
+		if (stopped && checks)
+			code = fail(EXIT_MISSING, "group %s: " STOPPED_TEXT, group, *path, group,
+				    group);
+		else if (stopped)
 			output_line("group %s: " STOPPED_TEXT, group, *path, group, group);
-		free(group);
 	}
 	globfree(&files);
+	return code;
 }
 
 static int check_all(struct ipc *ipc, bool strict)
 {
 	struct ipc_status *list;
 	unsigned int count;
-	int error = ipc_status_list(ipc, &list, &count), code;
+	int error = ipc_status_list(ipc, &list, &count), code, stopped;
 
 	if (error)
 		return ipc_fail(ipc, error);
 	code = count ? check(list, count, strict) :
 		       fail(EXIT_MISSING, "no groups in this network namespace");
+	stopped = report_stopped(list, count, true);
 	free(list);
-	return code;
+	return code ?: stopped;
 }
 
 static int status_all(struct ipc *ipc)
@@ -573,7 +578,7 @@ static int status_all(struct ipc *ipc)
 		if (!count && !settings.brief)
 			puts("no groups in this network namespace");
 		if (!settings.brief)
-			print_stopped(list, count);
+			report_stopped(list, count, false);
 	}
 	free(list);
 	return EXIT_DONE;
