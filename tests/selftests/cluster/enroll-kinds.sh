@@ -20,7 +20,8 @@ named_hosts() {
 	as_host 1 settled 3 1 && is true field 3 never_lead && is false field 1 never_lead &&
 		on 1 status kv | grep ' host3$' && on 1 -j member list kv | grep -F '"name":"host1"' &&
 		px 1 trim kv "$(chosen 1)" --all && rebuild 3 &&
-		as_host 3 create 3 --tie-breaker host3 --retain 10 && is true field 3 never_lead &&
+		refuses 0 "single-copy = allow" as_host 3 create 3 --tie-breaker host3 --retain 10 &&
+		is true field 3 never_lead &&
 		rebuild 4 && as_host 4 join 4 host1 --replace host2 && is 10 field 4 retain &&
 		as_host 1 settled 3 1 && on 1 member list kv | grep ' host4$'
 }

@@ -417,6 +417,7 @@ static bool is_voter(const struct host *host)
 /* The promotion comes last, so a voter has nothing left to do. */
 static int take_over(struct host *host)
 {
+	const struct ipc_group_add *add = &host->conf.add;
 	const char *group = host->conf.group;
 	uint16_t own = host->disk.node;
 	struct outgoing outgoing;
@@ -432,6 +433,9 @@ static int take_over(struct host *host)
 	}
 	if (code || host->learner)
 		return code;
+	if (outgoing.voter && add->never_lead && !add->keep_copy && !log_is_reserved(add))
+		warning("this tie-breaker has single-copy = allow: if node %u had refuse, set that in %s and reload",
+			outgoing.voter, host->conf.path);
 	if (outgoing.voter) {
 		step("replace", "making node %u a voter in place of node %u", own, outgoing.voter);
 		return member_ensure(group, PAXOS_MEMBER_REPLACE, outgoing.voter, own);
