@@ -69,6 +69,7 @@ static void end_partial(struct sm_checkpoints *c)
 {
 	c->partial = (struct sm_checkpoint) {};
 	c->own = c->partial;
+	c->differs = false;
 	c->due_ms = 0;
 	c->start_ms = 0;
 	c->error = 0;
@@ -160,11 +161,19 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 		c->due_ms = 0;
 		if (sm->restoring)
 			memcpy(c->buffer + index * SM_PART_BYTES, data, length);
+		else if (!index && !sm_is_raw(sm))
+			c->differs = sm_updates_differ(sm, data, of->base);
 	}
 	if (c->missing || (sm->restoring && sm_digest(c->buffer, of->size) != of->digest))
 		return true;
 	if (sm->restoring && !restore(sm, &c->partial))
 		return false;
+	/* Other hosts will begin with this checkpoint, so it overrules the slots before it. */
+	if (c->differs) {
+		sm->slot = of->base;
+		sm_search(sm, of->base + 1);
+		return true;
+	}
 	c->previous = c->newest;
 	c->newest = c->partial;
 	c->newest.slot = sm->next;

@@ -54,19 +54,25 @@ bool sm_fail(struct sm *sm, enum sm_fault fault, int error)
 
 /* ---- the log ---- */
 
+/* Read the log from slot @first, and restore the first complete checkpoint. */
+void sm_search(struct sm *sm, u64 first)
+{
+	sm->next = first;
+	sm->restoring = first;
+	sm->confirmed.began_ms = 0;
+	sm_checkpoints_forget(sm);
+}
+
 /* Slot @sm->next has been trimmed, and the log now begins at @first. */
 void sm_trimmed(struct sm *sm, u64 first)
 {
 	sm->next = first;
 	sm->error = 0;
 	/* Nothing is proposed in slot 1, so that log needs no checkpoint. */
-	if (first == 2) {
+	if (first == 2)
 		sm->slot = 1;
-		return;
-	}
-	sm->restoring = first;
-	sm->confirmed.began_ms = 0;
-	sm_checkpoints_forget(sm);
+	else
+		sm_search(sm, first);
 }
 
 /* Returns the type of the entry, -EPROTONOSUPPORT or -EINVAL. */
@@ -131,7 +137,7 @@ static bool apply_value(struct sm *sm, const u8 *value, u32 length)
 
 /*
  * Process slot @sm->next; @length is 0 if it has no value.  Returns false if the machine cannot
- * continue now.  Restoring a checkpoint moves @sm->next back.
+ * continue now.  Restoring a checkpoint, or beginning a search for it, moves @sm->next back.
  */
 bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 {
@@ -142,6 +148,8 @@ bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 	sm->error = 0;
 	if (length && !apply_value(sm, value, length))
 		return false;
+	if (!searching && sm->restoring)
+		return true;
 	if (!searching) {
 		sm->slot = sm->next;
 		sm->cost += sm_cost(length);

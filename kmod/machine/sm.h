@@ -68,6 +68,7 @@ struct sm_checkpoints {
 	struct sm_checkpoint partial;
 	u32 missing;			/* the number of its parts that are not in @seen */
 	u8 seen[SM_PARTS_MAX / 8 + 1];
+	bool differs;			/* it holds other updates than this machine has applied */
 	/* The one that this machine writes from @buffer; its size is 0 if there is none. */
 	struct sm_checkpoint own;
 	u32 next;			/* part of @own */
@@ -112,6 +113,7 @@ struct sm {
 	int error;			/* why slot @next was not applied */
 	enum sm_fault fault;
 	struct sm_writers writers;
+	u64 written[SM_WRITERS];	/* the slot of each id there; 0: it is from a checkpoint */
 
 	struct sm_view view;		/* without members while detached */
 	struct sm_space space;
@@ -209,11 +211,13 @@ u64 sm_trim_point(const struct sm *sm);
 int sm_explain(const struct sm *sm, char *text, size_t size);
 
 /* Internal. */
+void sm_search(struct sm *sm, u64 first);
 void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_header *header,
 		  u32 length);
 bool sm_updates_are_valid(const u8 *data, u32 length);
 bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length);
 __le64 sm_updates_last_id(const struct sm *sm);
+bool sm_updates_differ(const struct sm *sm, const u8 *checkpoint, u64 base);
 void sm_updates_restored(struct sm *sm, __le64 known);
 bool sm_updates_next(struct sm *sm, struct sm_request *request);
 bool sm_part_is_valid(const struct sm_header *header, u32 length);

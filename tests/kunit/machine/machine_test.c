@@ -437,6 +437,57 @@ static void a_new_node_repeats_its_lost_update(struct kunit *test)
 
 /* ---- checkpoints ---- */
 
+/* A salvage loses host a's update @lost, but keeps a checkpoint.  Host b reads that log. */
+static void salvage_without(u32 lost)
+{
+	static const struct sm_request noop;
+
+	choose(a, batch(a, "x"));
+	choose(a, batch(a, "y"));
+	choose(a, batch(a, "z"));
+	want_checkpoint();
+	KUNIT_ASSERT_EQ(bench->test, drain(a), 3);
+	choose(a, batch(a, "!"));
+	bench->log[2 + lost] = &noop;
+}
+
+static void a_checkpoint_restores_a_lost_slot(struct kunit *test)
+{
+	salvage_without(1);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
+}
+
+static void a_checkpoint_restores_a_lost_writer(struct kunit *test)
+{
+	salvage_without(0);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
+}
+
+static void a_restart_does_not_cancel_that_restore(struct kunit *test)
+{
+	salvage_without(1);
+	b->error = -ENOMEM;
+	KUNIT_EXPECT_STREQ(test, text_of(b), "x");
+	sm_detach(&b->sm);
+	b->error = 0;
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
+}
+
+static void later_updates_cause_no_restore(struct kunit *test)
+{
+	const struct sm_request *part;
+
+	choose(a, batch(a, "x"));
+	want_checkpoint();
+	part = proposal(a);
+	choose(a, batch(a, "y"));
+	choose(a, part);
+	KUNIT_EXPECT_EQ(test, drain(a), 2);
+	b->error = -EIO;
+	KUNIT_EXPECT_EQ(test, follow(b)->error, 0);
+	KUNIT_EXPECT_EQ(test, b->sm.checkpoints.newest.base, 2ull);
+}
+
 /* Host a fails after one part.  Returns the number of parts that host b then writes. */
 static int take_over(void)
 {
@@ -630,6 +681,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_moved_node_repeats_nothing),
 	KUNIT_CASE(a_new_node_finds_its_earlier_update),
 	KUNIT_CASE(a_new_node_repeats_its_lost_update),
+	KUNIT_CASE(a_checkpoint_restores_a_lost_slot),
+	KUNIT_CASE(a_checkpoint_restores_a_lost_writer),
+	KUNIT_CASE(a_restart_does_not_cancel_that_restore),
+	KUNIT_CASE(later_updates_cause_no_restore),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),

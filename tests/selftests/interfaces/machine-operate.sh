@@ -74,6 +74,18 @@ small_journal() {
 		px 1 -t 60 member replace kv 3 4 && shows 0 healthy px 1 status kv --strict
 }
 
+# The only checkpoint follows the lost slots, and the log is not trimmed yet.
+skips_missing() {
+	end_tables && load_table && format_disks 1 --size 16M && start_cluster 1 &&
+		updated 1 70 1 30000 && tables_agree 1 && table_field 1 sum >/tmp/sum &&
+		is 1 field 1 first && end_tables &&
+		dd if=/dev/zero of="$(disk_of 1)" bs=64k seek=6 count=2 oflag=direct &&
+		refuses 0 'missing: slot' paxosctl salvage "$(disk_of 1)" --to /tmp/salvaged \
+			--skip-missing --force &&
+		px 1 group add kv --device /tmp/salvaged --listen "$(address 1)" --key-file "$key_file" \
+			--kernel machine && load_table && tables_agree 1 && is "$(</tmp/sum)" table_field 1 sum
+}
+
 joins_without_setting() { # advice
 	end_tables && load_table && format_disks 1 --size 16M && start_cluster 1 &&
 		updated 1 250 100 30000 && rmmod paxos_table && options='' join_node 2 2 1 || return
@@ -122,6 +134,7 @@ ok "a state that is ahead of the salvaged log fails until its module is reloaded
 px 3 group del tb &>/dev/null
 end_tables
 ok "one small journal degrades the group until it is replaced" small_journal
+ok "a checkpoint overrules the slots that a salvage has lost" skips_missing
 ok "a new host without the setting is told so" joins_without_setting 'locks and kernel are equal'
 security=--insecure ok "also without a key" joins_without_setting 'set kernel = machine here too'
 ok "paxosctl starts, checks and stops a group for an exclusive pin" exclusive_pin
