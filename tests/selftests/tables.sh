@@ -23,6 +23,8 @@ updates() { tell_table "$1" "$(writer_of "$1")" "$2" "${3:-100}" "${4:-16}"; } #
 drained() { comes_true 120 table_has "$1" pending=0; } # host
 updated() { updates "$@" && drained "$1"; }
 
+is_trimmed() { [ "$(field "$1" first)" -gt "$2" ]; } # host slot
+
 # The tables are equal and in order, and hold exactly the updates that were acknowledged.
 tables_agree() { # host...
 	local host now first='' own

@@ -86,6 +86,24 @@ skips_missing() {
 			--kernel machine && load_table && tables_agree 1 && is "$(</tmp/sum)" table_field 1 sum
 }
 
+link_to_3() { tc qdisc del dev v3 root && tc qdisc add dev v3 root netem "$@"; }
+
+# Node 3 skips past the slot of the backup's barrier, and then needs time to fetch the checkpoint.
+# Its peers restart, because they would otherwise send the trimmed slots from memory.
+backs_up_while_lagging() {
+	local backup
+	new_tables 16M && px 1 leader transfer kv 1 && stop_node 3 && updated 1 20 1 30000 &&
+		tc qdisc add dev v3 root netem rate 500kbit && start_node 3 3 || return
+	px 3 backup kv /tmp/backup &>/tmp/steps &
+	backup=$!
+	comes_true 10 grep '^copy:' /tmp/steps && link_to_3 loss 100% && updated 1 70 1 30000 &&
+		comes_true 10 is_trimmed 1 30 && comes_true 10 is_trimmed 2 30 &&
+		stop_cluster 2 && start_node 1 3 && start_node 2 3 && px 1 wait kv ready &&
+		link_to_3 rate 500kbit && comes_true 20 is_trimmed 3 30 && sleep 0.5 &&
+		tc qdisc del dev v3 root && wait "$backup" && cat /tmp/steps &&
+		grep "bytes, through slot $(chosen 1)$" /tmp/steps
+}
+
 joins_without_setting() { # advice
 	end_tables && load_table && format_disks 1 --size 16M && start_cluster 1 &&
 		updated 1 250 100 30000 && rmmod paxos_table && options='' join_node 2 2 1 || return
@@ -135,6 +153,7 @@ px 3 group del tb &>/dev/null
 end_tables
 ok "one small journal degrades the group until it is replaced" small_journal
 ok "a checkpoint overrules the slots that a salvage has lost" skips_missing
+ok "the backup of a node that lags has a checkpoint" backs_up_while_lagging
 ok "a new host without the setting is told so" joins_without_setting 'locks and kernel are equal'
 security=--insecure ok "also without a key" joins_without_setting 'set kernel = machine here too'
 ok "paxosctl starts, checks and stops a group for an exclusive pin" exclusive_pin

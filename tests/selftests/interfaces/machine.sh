@@ -4,8 +4,6 @@
 # The life cycle of a kernel state machine.
 . ./tables.sh
 
-is_trimmed() { [ "$(field "$1" first)" -gt "$2" ]; } # host slot
-
 queues_without_group() {
 	end_tables && load_table && updates 1 2000 2000 1000 &&
 		comes_true 5 table_has 1 refusal=-105 && ! tell_table 1 sync 100 &&

@@ -27,6 +27,7 @@ struct backup {
 	struct ipc_status status;
 	const char *path;
 	bool complete;		/* a barrier gave the slot that the copy must reach */
+	uint64_t first;		/* the node's first slot before that barrier */
 	struct target target;
 	struct inspection from;
 	struct copy copy;
@@ -68,6 +69,7 @@ static int find_goal(struct backup *backup)
 	const char *outer;
 	int error;
 
+	backup->first = backup->status.first;
 	step_wait("barrier", "finding the newest acknowledged slot");
 	queued_start(&barrier, backup->queued.ipc, backup->queued.group, PAXOS_TIMEOUT_DEFAULT_MS);
 	error = ipc_barrier(barrier.ipc, barrier.group, barrier.timeout_ms);
@@ -82,9 +84,19 @@ static int find_goal(struct backup *backup)
 	return error;
 }
 
+/*
+ * A kernel state machine's checkpoint follows the trim point, and a node that lags skips to that
+ * point before it has the checkpoint.  Only a later barrier is certain to include all its parts.
+ */
+static bool needs_barrier(const struct backup *backup, uint64_t first)
+{
+	return backup->status.kernel == PAXOS_KERNEL_MACHINE && first > backup->first;
+}
+
 static bool is_sufficient(const struct backup *backup, const struct inspection *seen)
 {
 	return seen->outcome == OUTCOME_OK && seen->delivered >= backup->copy.through &&
+	       !needs_barrier(backup, seen->trim + 1) &&
 	       !memcmp(seen->super->cluster, backup->status.cluster, sizeof(seen->super->cluster));
 }
 
@@ -162,12 +174,15 @@ static int write_backup(struct backup *backup)
 	code = image_open(backup->status.device, &backup->from.image);
 	while (!code && !done) {
 		code = read_status(backup);
+		if (!code && needs_barrier(backup, backup->status.first))
+			code = find_goal(backup);
 		if (!code && backup->status.durable >= copy->through)
 			code = attempt(backup, &done);
 		if (!code && !done && queued_is_over(&backup->queued))
 			code = fail(EXIT_UNKNOWN,
-				    "timed out: the journal lacks slot %" PRIu64 ", is damaged, or is trimmed faster than it can be copied; set a claim, or use another host",
-				    copy->through);
+				    "timed out: the journal lacks slot %" PRIu64 ", is damaged, or is trimmed faster than it can be copied; %suse another host",
+				    copy->through,
+				    backup->status.kernel ? "" : "set a claim, or ");
 		if (!done)
 			usleep(RETRY_MS * 1000);
 	}
