@@ -545,6 +545,7 @@ static void begin_machine(const char *name)
 	group.claim[0].running_known = true;
 	group.claim[0].running = true;
 	two->claim[0] = group.claim[0];
+	three->never_lead = true;
 }
 
 static void test_machine(void)
@@ -556,6 +557,7 @@ static void test_machine(void)
 	prints("-j claim list kv", EXIT_DONE, "\"overtaken\":false");
 	exports("application=\"paxos_machine\"} 3");
 	prints("claim set kv paxos_machine 0 --force", EXIT_REFUSED, "use another name");
+	prints("claim set kv indexer 60", EXIT_REFUSED, "ignore claims");
 	prints("compare kv", EXIT_REFUSED, "runs a kernel state machine");
 	allows("claim del kv paxos_machine");
 	three->chosen = 50;
@@ -564,8 +566,21 @@ static void test_machine(void)
 	prints("status kv", EXIT_DONE, "that the module is loaded");
 	never_prints("status kv", "saved only");
 
+	begin_machine("a host that has never run the machine");
+	group.claims = 0;
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "is stopped");
+	prints("wait kv ready", EXIT_DONE, "ready");
+	prints("wait kv restored", EXIT_UNKNOWN, "is stopped");
+	exports("application=\"paxos_machine\"} 3");
+	group.never_lead = true;
+	checks(EXIT_DONE, EXIT_DONE, "healthy");
+	three->never_lead = false;
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 3: paxos_machine is stopped");
+	prints("status kv", EXIT_DONE, "load the state machine's module on node 3");
+
 	begin_machine("the last machine");
 	two->claims = 0;
+	two->never_lead = true;
 	checks(EXIT_DONE, EXIT_DONE, "healthy");
 	refuses("claim del kv paxos_machine", "protects the state");
 	prints("wait kv safe-to-stop", EXIT_UNKNOWN, "is ready to serve");

@@ -14,7 +14,8 @@ starts() {
 	end_tables && format_disks 3 --size 16M && start_node 1 3 && start_node 2 3 &&
 		start_tie_breaker --kernel machine --leader never &&
 		px 3 peer add tb 1 "$(address 1)" && px 3 peer add tb 2 "$(address 2)" &&
-		px 1 wait kv ready && refuses 3 'no module has opened' px 1 -t 0.3 wait kv restored &&
+		px 1 wait kv ready && refuses 3 'is stopped' px 1 -t 0.3 wait kv restored &&
+		refuses 4 'is stopped' px 1 status kv --check &&
 		load_table && px 1 wait kv restored && px 3 wait tb restored
 }
 

@@ -78,7 +78,7 @@ static void advise_machine(json_t *list, const struct ipc_status *status,
 			   const struct replica *replica)
 {
 	if (replica->condition == CONDITION_STOPPED)
-		say(list, "load the state machine's module on node %u; only if that host is to be a tie-breaker, run there: paxosctl claim del %s %s",
+		say(list, "load the state machine's module on node %u; only if that host is to be a tie-breaker, set leader = never, and run there: paxosctl claim del %s %s --idempotent",
 		    replica->node, status->group, PAXOS_MACHINE_CLAIM);
 	else if (replica->condition == CONDITION_BUSY)
 		say(list, "the state machine on node %u has not reported for %" PRIu64

@@ -67,6 +67,15 @@ static enum condition condition_of(const struct replica *replica, uint64_t end)
 	       CONDITION_STOPPED : CONDITION_FAILED;
 }
 
+/* A kernel state machine belongs on every host except a tie-breaker, even before its first run. */
+static void set_condition(const struct application *app, struct replica *replica, uint64_t end,
+			  bool never_leads)
+{
+	replica->condition = condition_of(replica, end);
+	if (app->in_log && replica->condition == CONDITION_NONE && !never_leads)
+		replica->condition = CONDITION_STOPPED;
+}
+
 /* @list has @claims claims, followed by @unclaimed reports. */
 static void examine(struct replica *replica, const char *name, const struct ipc_claim *list,
 		    unsigned int claims, unsigned int unclaimed)
@@ -95,7 +104,7 @@ static void add_local(struct application *app, const struct ipc_status *status)
 		.chosen = status->delivered,
 	};
 	examine(replica, app->name, status->claim, status->claims, status->unclaimed);
-	replica->condition = condition_of(replica, status->delivered);
+	set_condition(app, replica, status->delivered, status->never_lead);
 }
 
 static void add_peer(struct application *app, const struct ipc_peer *peer, uint64_t end)
@@ -114,7 +123,7 @@ static void add_peer(struct application *app, const struct ipc_peer *peer, uint6
 	};
 	examine(replica, app->name, peer->claim, peer->claims, peer->unclaimed);
 	if (replica->up && replica->known)
-		replica->condition = condition_of(replica, end);
+		set_condition(app, replica, end, peer->never_lead);
 }
 
 /* A checkpoint follows the highest trim point, @trim, unless a machine has failed to restore it. */

@@ -114,12 +114,16 @@ int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot
 	if (paxos_is_machine(name))
 		return fail(EXIT_REFUSED, "only a kernel state machine sets the claim %s: use another name",
 			    name);
+	if (ipc_status(queued->ipc, queued->group, &status))
+		status = (struct ipc_status) { 0 };
+	if (status.kernel == PAXOS_KERNEL_MACHINE)
+		return fail(EXIT_REFUSED, "group %s runs a kernel state machine, whose trims ignore claims: to keep its state, use paxosctl backup",
+			    queued->group);
 	if (settings.force || !slot || !paxos_is_application(name))
 		return EXIT_DONE;
-	if (!ipc_status(queued->ipc, queued->group, &status))
-		for (unsigned int i = 0; i < status.claims; i++)
-			if (!strcmp(status.claim[i].name, name) && slot <= status.claim[i].slot)
-				return EXIT_DONE;
+	for (unsigned int i = 0; i < status.claims; i++)
+		if (!strcmp(status.claim[i].name, name) && slot <= status.claim[i].slot)
+			return EXIT_DONE;
 	return fail(EXIT_REFUSED, "application '%s' moves its claim by itself, when it has saved its state; a higher claim lets the group trim unsaved writes: accept that with --force",
 		    name);
 }

@@ -78,9 +78,6 @@ static const char *missing_application(const struct ipc_status *status)
 			return "the application has not run since this node started";
 		if (app.replica->condition != CONDITION_NONE || status->never_lead)
 			continue;
-		if (app.in_log)
-			return "no module has opened a state machine here "
-			       "(a tie-breaker needs leader = never)";
 		if (application_newest(&app))
 			return text;
 	}
