@@ -79,11 +79,11 @@ host_joins() {
 checks_permissions() { is 1 rc 1 eval "return redis.acl_check_cmd('get', KEYS[1])" 1 key && same_data; }
 
 # shellcheck disable=SC2016,SC2046 # the protocol's own dollar signs; several words
-warns_of_threads() {
+turns_threads_off() {
 	kill_server 3 && redis_arguments="--io-threads 2" serve_newer 3 && is_healthy 3 &&
-		comes_true 10 eval 'px 1 status kv | grep "io-threads 1"' &&
+		redis_logged 3 "setting io-threads to 1" &&
 		printf '*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$200\r\n%0200d\r\n' $(seq 100) |
-		rc 3 -p 6380 --pipe | grep "errors: 0, replies: 100"
+		rc 3 --pipe | grep "errors: 0, replies: 100"
 }
 
 with_three_servers() {
@@ -97,7 +97,7 @@ with_three_servers() {
 	ok "no acknowledged write is lost, and the hosts are equal" nothing_is_lost
 	ok "a script can ask for its permissions" checks_permissions
 	ok "a new host joins" host_joins
-	ok "I/O threads are reported, and the pipeline port works with them" warns_of_threads
+	ok "a pipeline is answered although I/O threads are configured" turns_threads_off
 }
 
 only_a_standby_survives() {

@@ -43,6 +43,11 @@ const char *input_problem(void)
 
 void input_open(void)
 {
+	if (input_refuses_threads(call_number("io-threads"))) {
+		redis.log(call_ctx, "warning",
+			  "paxos: setting io-threads to 1, because pipelines can hang with I/O threads");
+		call_set("io-threads", "1");
+	}
 	inputs.protect = redis_find_internal("protectClient");
 	inputs.unprotect = redis_find_internal("unprotectClient");
 	if (inputs.protect && inputs.unprotect && call_number("io-threads") == 1)

@@ -14,7 +14,7 @@ struct input {
 
 /* NULL, or why this server should not have this value of io-threads. */
 const char *input_refuses_threads(long long threads);
-/* The same for the value with which it has started. */
+/* The same for the value that it has kept, if it refused to change it at startup. */
 const char *input_problem(void);
 void input_open(void);
 void input_suspend(struct redis_ctx *ctx);
