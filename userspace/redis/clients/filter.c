@@ -25,7 +25,8 @@
 #include "tracking.h"
 #include "transaction.h"
 
-static bool is_plain(struct redis_filter *filter, const struct command *command)
+static bool is_plain(struct redis_filter *filter, const struct command *command,
+		     const struct session *session)
 {
 	if (command && command->class == COMMAND_READ &&
 	    (!guard_verified() || replay_pending() || import_reason()))
@@ -38,8 +39,8 @@ static bool is_plain(struct redis_filter *filter, const struct command *command)
 		return true;
 	if (!command || (command->class == COMMAND_LOCAL && !command->handle))
 		return true;
-	return command->class == COMMAND_READ && read_local && !command->runs_others &&
-	       (!command->alike || command->in_scripts);
+	return command->class == COMMAND_READ && read_local && session_reads_locally(session) &&
+	       !command->runs_others && (!command->alike || command->in_scripts);
 }
 
 /* Inside MULTI these still take effect at once, because only Redis can run them for a client. */
@@ -180,7 +181,7 @@ static void from_client(struct redis_filter *filter, uint64_t id)
 		command->seen(filter);
 	if (!prefixed && session && filter_has(filter, 0, "reset")) {
 		transaction_end(session);
-		session->local_reads = false;
+		session->reads = READS_DEFAULT;
 		return;
 	}
 	if (command && command->class == COMMAND_OWN && filter_has(filter, 0, "client") &&
@@ -190,8 +191,9 @@ static void from_client(struct redis_filter *filter, uint64_t id)
 		return;
 	if (open && is_exec(command))
 		append_read_keys(filter, session);
-	if (!prefixed && (open ? is_immediate(command) && is_plain(filter, command) :
-			  is_plain(filter, command) || asks_about_script(filter, command))) {
+	if (!prefixed && (open ? is_immediate(command) && is_plain(filter, command, session) :
+			  is_plain(filter, command, session) ||
+			  asks_about_script(filter, command))) {
 		if (open)
 			rejected_watch_plain(session, command);
 		return;
@@ -210,7 +212,7 @@ static void from_elsewhere(struct redis_filter *filter)
 	tracking_forget();
 	if (command && command->seen)
 		command->seen(filter);
-	if (prefixed || !is_plain(filter, command))
+	if (prefixed || !is_plain(filter, command, NULL))
 		wrap(filter, strict);
 }
 

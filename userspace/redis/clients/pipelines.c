@@ -34,7 +34,6 @@
 #include "access.h"
 #include "command.h"
 #include "../log/entry.h"
-#include "../log/read.h"
 #include "../log/sets.h"
 #include "listeners.h"
 #include "memory.h"
@@ -565,8 +564,7 @@ static bool take_batch(struct redis_ctx *ctx, struct reader *reader, struct queu
 /* PAXOS.PIPE commands, encoded as in the log.  Their replies are one array. */
 static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	const struct session *session = session_find(ctx);
-	bool local = read_local || (session && session->local_reads);
+	bool local = session_reads_locally(session_find(ctx));
 	struct reader reader = { 0 };
 	struct queued queued = { 0 };
 

@@ -172,7 +172,7 @@ static int serve(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return call_through(ctx, argv, argc);
 	if (tracking_client(ctx))
 		tracking_read(ctx, argv, argc);
-	else if (!read_local && !(session && session->local_reads))
+	else if (!session_reads_locally(session))
 		return read_add(ctx, argv, argc);
 	if (guard_verified())
 		return read_here(ctx, command, argv, argc);
@@ -197,7 +197,7 @@ static int request(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 /* READONLY: reads of this connection are answered at once, with what this host has. */
 static int choose_reads(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	session_make(ctx)->local_reads = is_word(argv[0], "readonly");
+	session_make(ctx)->reads = is_word(argv[0], "readonly") ? READS_LOCAL : READS_LINEARIZABLE;
 	return redis.answer_status(ctx, "OK");
 }
 

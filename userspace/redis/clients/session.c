@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "../log/read.h"
 #include "../server/caller.h"
 #include "../server/host.h"
 #include "session.h"
@@ -46,6 +47,13 @@ struct session *session_make_for(uint64_t id)
 struct session *session_make(struct redis_ctx *ctx)
 {
 	return session_make_for(redis.client_id(ctx));
+}
+
+bool session_reads_locally(const struct session *session)
+{
+	if (!session || session->reads == READS_DEFAULT)
+		return read_local;
+	return session->reads == READS_LOCAL;
 }
 
 static void on_client(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)

@@ -11,12 +11,18 @@
 #include "input.h"
 #include "queued.h"
 
+enum session_reads {
+	READS_DEFAULT,		/* as the module argument says */
+	READS_LOCAL,		/* after READONLY */
+	READS_LINEARIZABLE,	/* after READWRITE */
+};
+
 /* What this module remembers of a connection. */
 struct session {
 	uint64_t id;
 	struct input input;
 	enum sync_handshake handshake;
-	bool local_reads;	/* it said READONLY */
+	enum session_reads reads;
 	bool debugs;		/* it asked for the Lua debugger */
 	bool tracks;		/* it has sent CLIENT TRACKING */
 	bool caches;		/* its last command was CLIENT CACHING YES */
@@ -43,5 +49,7 @@ struct session *session_find(struct redis_ctx *ctx);
 struct session *session_of(uint64_t id);
 struct session *session_make(struct redis_ctx *ctx);
 struct session *session_make_for(uint64_t id);
+/* True if its reads need no barrier.  @session may be NULL. */
+bool session_reads_locally(const struct session *session);
 
 #endif

@@ -91,7 +91,7 @@ static int discard(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 static int watch(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_make(ctx);
-	bool at_once = read_local || session->local_reads || state_now() != STATE_NORMAL;
+	bool at_once = session_reads_locally(session) || state_now() != STATE_NORMAL;
 
 	if (session->open)
 		return redis.answer_error(ctx, "ERR WATCH inside MULTI is not allowed");

@@ -7,7 +7,7 @@
 
 #include "../clients/client.h"
 
-/* Clients of this host read what it has, at once, and not what is below. */
+/* The module argument "reads local".  A connection can override it: see session.h. */
 extern bool read_local;
 
 /*

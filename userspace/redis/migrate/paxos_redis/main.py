@@ -42,10 +42,14 @@ def connect_group(arguments: argparse.Namespace) -> Any:
 
 
 def fetch_current(group: Any, path: pathlib.Path) -> None:
-    """The read waits for all acknowledged writes, and fails during an import."""
-    group.execute_command("READWRITE")
-    group.exists("paxos-redis")
-    snapshot.fetch(group, path)
+    """The read waits for all acknowledged writes, and fails during an import.
+
+    All commands use one connection, because a proxy may send another to a host that lags.
+    """
+    host = group.client()
+    host.execute_command("READWRITE")
+    host.exists("paxos-redis")
+    snapshot.fetch(host, path)
     record = snapshot.find_record(path)
     if not record:
         raise Failure("the server's snapshot lacks the module's record")
@@ -60,7 +64,7 @@ def run_import(arguments: argparse.Namespace, work: pathlib.Path) -> str:
         if "paxos_state" in server.info("paxos"):
             fetch_current(server, source)
         else:
-            snapshot.fetch(server, source)
+            snapshot.fetch(server.client(), source)
     elif (tail := pathlib.Path(f"{source}.tail")).exists():
         raise Failure(f"{tail} has later commands, which cannot be restored: use another host's "
                       f"snapshot, or move {source} elsewhere to restore it without them")

@@ -21,7 +21,7 @@ MODULE_TYPE = sum(DIGITS.index(letter) << 6 * place
 
 
 def fetch(server: Any, path: pathlib.Path) -> None:
-    """Write a point-in-time snapshot of the server, as a replica would receive it."""
+    """Write a point-in-time snapshot, as a replica would receive it.  @server has one connection."""
     if server.info("cluster").get("cluster_enabled"):
         raise Failure("the server is part of a Redis Cluster, and has only a part of its data")
     # SYNC could join a save that began before the last writes.
@@ -29,7 +29,7 @@ def fetch(server: Any, path: pathlib.Path) -> None:
     while server.info("persistence")["rdb_bgsave_in_progress"]:
         time.sleep(1)
         waiting.add(1)
-    connection = server.connection_pool.make_connection()
+    connection = server.connection
     try:
         connection.send_command("REPLCONF", "rdb-only", "1")
         stream = connection._sock.makefile("rb")
