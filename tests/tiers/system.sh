@@ -39,15 +39,15 @@ add_tier long procedure-cuts 630 "The commands of the tier procedures finish the
 	cut at each step."
 add_tier packages debian 1200 "The packages build on Debian 12. They install, build through DKMS,
 	run and purge cleanly on Debian 12 and 13."
-add_tier packages updates 2600 "Three hosts with the Debian packages go through a library update,
-	and a kernel update with DKMS and a reboot."
+add_tier packages updates 2600 "Under load, three hosts are upgraded from the Debian packages of
+	0.3.0. A library update follows, and a kernel update with DKMS and a reboot."
 add_tier packages rpm 150 "rpmbuild and rpmlint accept the spec, and the RPMs install, are replaced
 	and are removed."
 add_tier packages newcomer 900 "In a fresh Debian 13, make demo passes in a clone, and so does make
 	check with LONG=1. make demo and make test pass for an ordinary user, without the git
 	history."
 
-need history upgrades upgrades-old newcomer
+need history upgrades upgrades-old updates newcomer
 need root bench-hosts boots procedures debian updates rpm newcomer
 
 tier_docs() { with_module stock tests/acceptance/docs/run; }
