@@ -252,6 +252,15 @@ backup_while_trimmed() {
 	done
 }
 
+damaged_backup() {
+	local file=/tmp/backup.img offset
+	rm -f $file
+	px 2 propose kv "a value to damage" && px 2 backup kv $file || return
+	read -r offset _ < <(strings -t d -n 12 $file | grep -F -m 1 "a value to damage")
+	echo damage | dd of=$file bs=1 seek="$offset" conv=notrunc &&
+		refuses 2 'never replaces' px 2 backup kv $file
+}
+
 final_backup() {
 	rm -f /tmp/backup.img /tmp/acked
 	lines_of saved 20 | tee /tmp/acked | px 1 propose kv --lines >/dev/null &&
@@ -274,6 +283,7 @@ ok "a backup is consistent while the log is written and trimmed" backup_while_tr
 for step in barrier copy commit; do
 	ok "a backup survives a kill at $step" under_load 1 backup_survives $step
 done
+ok "a damaged backup is not reported as up to date" damaged_backup
 ok "a backup is private, and is never replaced" final_backup
 ok "no node starts from it" refuses 2 'is a backup' start_stray /tmp/backup.img
 ok "recover restores it on another host" restores

@@ -110,7 +110,8 @@ static bool is_up_to_date(struct backup *backup)
 
 	if (!current)
 		return false;
-	current = !inspect_replay(seen, NULL) && seen->backup_of && is_sufficient(backup, seen) &&
+	current = !inspect_replay(seen, NULL) && seen->backup_of && !seen->damages &&
+		  is_sufficient(backup, seen) &&
 		  !memcmp(seen->lineage.id, backup->status.lineage.id, sizeof(seen->lineage.id));
 	image_close(&seen->image);
 	free(seen->live);
