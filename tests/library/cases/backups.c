@@ -422,6 +422,7 @@ CASE(the_log_continues_its_own_backup)
 	uint64_t end = group.chosen;
 
 	expect(import(b, dup(fd)), -ENOTEMPTY);
+	require(strstr(paxos_error(b->paxos), "start without the import"));
 	lose_directories();
 	expect(import(b, fd), 0);
 	expect_state(state);

@@ -21,7 +21,8 @@
 #include "../history.h"
 #include "machine.h"
 
-#define NOT_EMPTY "the group already has a state: import into a new group"
+#define NOT_EMPTY \
+	"the group already has a state: start without the import to keep it, or import into a new group"
 
 static struct backup identify(const struct snap_header *header)
 {
