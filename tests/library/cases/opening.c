@@ -252,6 +252,14 @@ CASE(a_raw_log_is_refused_until_a_host_has_the_claim)
 	expect(finish(host_submit(a, 100)), 0);
 }
 
+CASE(a_recovered_tie_breaker_remembers_that_the_group_is_not_foreign)
+{
+	append_foreign_values(101);
+	node_of(a)->remembers_claim = true;
+	start(a);
+	expect(finish(host_submit(a, 100)), 0);
+}
+
 CASE(a_group_of_redis_is_refused_on_its_tie_breaker)
 {
 	expect(node_claim(node_of(b), "redis", 0), 0);

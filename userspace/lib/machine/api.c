@@ -133,6 +133,7 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 	paxos->receiver.terms.trial = true;
 	machine_look(paxos);
 	marker_open(paxos);
+	owner_open(paxos);
 	verify_open(paxos);
 	if (paxos->directory)
 		reporter_open(&paxos->reporter, paxos->session, &paxos->view.status, MACHINE_NAME);

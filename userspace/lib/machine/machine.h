@@ -66,6 +66,7 @@ struct reads {
 struct recovery {
 	bool running;		/* the state is restored, and follows the log */
 	bool restarted;		/* the group was restarted since the last round */
+	bool owned;		/* a host had the claim when the handle was opened */
 	uint64_t ready_slot;	/* the end of the log when it began to follow */
 	uint64_t wanted;	/* the kernel refused to install an earlier slot */
 	uint64_t retry_us;	/* of an installation */
@@ -304,7 +305,9 @@ void recovery_installed(struct paxos *paxos, int error, uint64_t slot);
 /* True if the node needs a snapshot, and that concerns this handle. */
 bool recovery_needed(const struct paxos *paxos);
 
-/* owner.c: fails the handle if it would be the first replica in another application's group. */
+/* owner.c */
+void owner_open(struct paxos *paxos);
+/* Fails the handle if it would be the first replica in another application's group. */
 int owner_check(struct paxos *paxos);
 
 /* trial.c */

@@ -59,13 +59,24 @@ static bool has_foreign_values(struct paxos *paxos)
 	return count > STRAY_MAX;
 }
 
+static bool has_libpaxos(unsigned int applications)
+{
+	return applications & 1u << paxos_application_index(MACHINE_NAME);
+}
+
+/* The handle's first report hides the entry for a silent peer, as on a recovered tie-breaker. */
+void owner_open(struct paxos *paxos)
+{
+	paxos->recovery.owned = has_libpaxos(find_applications(&paxos->view.status));
+}
+
 int owner_check(struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
 	unsigned int applications = find_applications(status);
 
 	if (!paxos->directory || paxos->replica.applied || machine_saved(paxos) ||
-	    applications & 1u << paxos_application_index(MACHINE_NAME))
+	    paxos->recovery.owned || has_libpaxos(applications))
 		return 0;
 	if (!applications && !has_foreign_values(paxos))
 		return 0;

@@ -143,6 +143,10 @@ void node_trim_automatically(struct node *node)
 void claims_status(const struct node *node, struct ipc_status *status)
 {
 	status->unclaimed = list_claims(node, status->claim, PAXOS_CLAIMS_MAX + 1, &status->claims);
+	if (node->remembers_claim && !status->unclaimed && find_claim(node, APPLICATION) < 0) {
+		status->claim[status->claims] = (struct ipc_claim){ .name = APPLICATION };
+		status->unclaimed = 1;
+	}
 }
 
 void claims_peer_status(const struct node *peer, struct ipc_peer *status)
