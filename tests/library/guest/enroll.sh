@@ -26,7 +26,14 @@ tie_breaker_is_rebuilt() {
 		settled 3 1 3 4
 }
 
+tie_breaker_lacks_the_state() {
+	kill_server 1 && kill_server 4 && stop_node 1 && stop_node 4 &&
+		refuses 0 "copy the newest one" on 3 recover "$(conf 3)" --force &&
+		refuses 3 "has not been started here" px 3 -t 3 wait kv restored
+}
+
 begin_group "create and join"
 check "two servers and a tie-breaker are created" two_servers
 check "a new server gets the state before it replaces the old one" server_is_replaced
 check "the tie-breaker is rebuilt after a trim" tie_breaker_is_rebuilt
+check "a recovered tie-breaker is not restored without the program" tie_breaker_lacks_the_state

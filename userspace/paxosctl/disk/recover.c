@@ -432,9 +432,11 @@ static int report(const struct recovery *recovery)
 					 "device", json_text(conf->device),
 					 "identical", (json_int_t)identical));
 	if (!settings.json && !settings.brief) {
-		if (!log_is_reserved(&conf->add))
+		if (!log_is_reserved(&conf->add)) {
+			salvage_advise_snapshots(seen);
 			printf("do: start the application and check its data; keep any snapshot beyond slot %"
 			       PRIu64 ", because the log may lack its values\n", identical);
+		}
 		puts("do: rotate the key if a host was lost, and let the other hosts join as new nodes");
 	}
 	return step_finish(result, "group %s: node %u is the only voter of cluster %s, whose log equals the old one through slot %"

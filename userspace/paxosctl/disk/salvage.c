@@ -162,6 +162,14 @@ static bool may_lack_snapshot(const struct inspection *seen)
 	return seen->trim;
 }
 
+void salvage_advise_snapshots(const struct inspection *seen)
+{
+	if (may_lack_snapshot(seen))
+		printf("do: keep the snapshots of all hosts, because this log is trimmed through slot %"
+		       PRIu64 "; if this host has no snapshot, copy the newest one from a server before you start the application\n",
+		       seen->trim);
+}
+
 /*
  * @seen is the salvaged disk, and @merge is NULL if it was salvaged in place.  Version 0.1.0
  * recorded no ancestors.
@@ -207,10 +215,8 @@ static void print(const struct inspection *seen, const struct merge *merge)
 	}
 	if (has_machine(seen))
 		puts("do: keep kernel = machine, and wherever status reports a state from another log, export that state if you can, and then reload its module");
-	else if (may_lack_snapshot(seen))
-		printf("do: keep the snapshots of all hosts, because this log is trimmed through slot %"
-		       PRIu64 "; if this host has no snapshot, copy the newest one from a server before you start the application\n",
-		       seen->trim);
+	else
+		salvage_advise_snapshots(seen);
 	printf("do: in the configuration file, set cluster = %s, remove the other peers, and start the group\n"
 	       "do: run paxosctl join on each other host; without a key, use init --join with an unused node id, then member add and member promote\n",
 	       cluster);

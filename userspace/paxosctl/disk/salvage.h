@@ -4,6 +4,8 @@
 
 #include "../cli/args.h"
 
+struct inspection;
+
 #define SALVAGE_WORDS_MAX 31	/* the disks that recover takes as arguments */
 
 struct salvage_request {
@@ -20,5 +22,7 @@ extern const struct option_row salvage_options[];
 
 /* Without --force, says what would be lost and fails.  Returns an exit status. */
 int salvage_disks(const struct args *args, struct salvage_request request);
+/* Prints where to get a snapshot, if the host of this salvaged disk may have none. */
+void salvage_advise_snapshots(const struct inspection *seen);
 
 #endif

@@ -78,7 +78,7 @@ static const char *missing_application(const struct ipc_status *status)
 			return "the application has not run since this node started";
 		if (app.replica->condition != CONDITION_NONE || status->never_lead)
 			continue;
-		if (application_newest(&app))
+		if (application_newest(&app) || app.unheard)
 			return text;
 	}
 	return NULL;
