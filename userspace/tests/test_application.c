@@ -577,6 +577,10 @@ static void test_machine(void)
 	three->never_lead = false;
 	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 3: paxos_machine is stopped");
 	prints("status kv", EXIT_DONE, "load the state machine's module on node 3");
+	group.mode = PAXOS_MODE_BASIC;
+	checks(EXIT_DONE, EXIT_DONE, "healthy");
+	group.never_lead = false;
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "is stopped");
 
 	begin_machine("the last machine");
 	two->claims = 0;

@@ -107,7 +107,9 @@ static void add_local(struct application *app, const struct ipc_status *status)
 	set_condition(app, replica, status->delivered, status->never_lead);
 }
 
-static void add_peer(struct application *app, const struct ipc_peer *peer, uint64_t end)
+/* In mode basic, the module does not report a peer's setting leader = never. */
+static void add_peer(struct application *app, const struct ipc_status *status,
+		     const struct ipc_peer *peer)
 {
 	struct replica *replica = &app->replica[app->replicas++];
 
@@ -123,7 +125,8 @@ static void add_peer(struct application *app, const struct ipc_peer *peer, uint6
 	};
 	examine(replica, app->name, peer->claim, peer->claims, peer->unclaimed);
 	if (replica->up && replica->known)
-		set_condition(app, replica, end, peer->never_lead);
+		set_condition(app, replica, health_log_end(status),
+			      peer->never_lead || status->mode == PAXOS_MODE_BASIC);
 }
 
 /* A checkpoint follows the highest trim point, @trim, unless a machine has failed to restore it. */
@@ -166,7 +169,7 @@ bool application_next(const struct ipc_status *status, struct application *app)
 		/* A node that is joining does not know the members yet. */
 		for (unsigned int i = 0; i < status->peers; i++)
 			if (status->peer[i].member || (!status->voters && status->peer[i].reports))
-				add_peer(app, &status->peer[i], health_log_end(status));
+				add_peer(app, status, &status->peer[i]);
 		find_states(app);
 		app->unheard = is_remembered(status, app->name) && !application_newest(app);
 		if (app->unheard || app->in_log)
