@@ -119,6 +119,14 @@ exclusive_pin() {
 		refuses 2 'in use by paxos_survey' px 1 down kv && rmmod paxos_survey && px 1 down kv
 }
 
+# Unlike a state machine, the owner of an exclusive pin may keep its snapshots outside the log.
+warns_of_trim() {
+	options='' start_cluster 1 && px 1 propose kv x && px 1 trim kv "$(chosen 1)" &&
+		stop_node 1 && options='--kernel exclusive' start_cluster 1 &&
+		refuses 0 'also keep an application snapshot' px 1 backup kv /tmp/trimmed &&
+		stop_node 1
+}
+
 keeps_claims() {
 	options='' start_cluster 1 && px 1 claim set kv libpaxos 0 && stop_node 1 &&
 		refuses 2 'belongs to libpaxos or Redis' start_node 1 1
@@ -158,6 +166,7 @@ ok "the backup of a node that lags has a checkpoint" backs_up_while_lagging
 ok "a new host without the setting is told so" joins_without_setting 'locks and kernel are equal'
 security=--insecure ok "also without a key" joins_without_setting 'set kernel = machine here too'
 ok "paxosctl starts, checks and stops a group for an exclusive pin" exclusive_pin
+ok "the backup of such a group warns that its log is trimmed" warns_of_trim
 ok "a log of libpaxos does not start with kernel = machine" keeps_claims
 ok "the example's list is bounded, and is restored from a checkpoint" fills_blocklist
 ok "it can still be read when its log is gone" exports_blocklist

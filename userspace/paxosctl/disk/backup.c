@@ -201,7 +201,7 @@ static int report(const struct backup *backup)
 {
 	const struct inspection *seen = &backup->copy.seen;
 
-	if (seen->trim && !backup->status.kernel)
+	if (seen->trim && backup->status.kernel != PAXOS_KERNEL_MACHINE)
 		warning("the log is trimmed through slot %" PRIu64 ": also keep an application snapshot of a slot from %"
 			PRIu64 " to %" PRIu64, seen->trim, seen->trim, seen->delivered);
 	if (settings.brief && !settings.json)
