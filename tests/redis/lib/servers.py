@@ -127,7 +127,8 @@ class Servers:
     def __exit__(self, *_):
         for node in list(self.process):
             self.kill(node)
-        shutil.rmtree(self.folder)
+        # The child of a killed server may still be saving.
+        shutil.rmtree(self.folder, ignore_errors=True)
         if self.reservation:
             self.reservation.close()
 
