@@ -254,7 +254,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		return refuse(ctx, why);
 	}
 	read_local = options.local;
-	claim_open(options.keep);
+	claim_open(options.keep, options.trusted);
 	guard_trust(options.trusted);
 	client_open();
 	turn_open(ctx);

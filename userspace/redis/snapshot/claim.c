@@ -18,7 +18,7 @@
 
 #define RETRY_MS 1000		/* after a failure */
 
-static uint64_t kept;
+static uint64_t kept, overruled;
 static bool in_flight;
 
 static struct claim {
@@ -30,9 +30,10 @@ static struct claim {
 	char problem[200];
 } claim;
 
-void claim_open(uint64_t keep)
+void claim_open(uint64_t keep, uint64_t trusted)
 {
 	kept = keep;
+	overruled = trusted;
 }
 
 bool claim_keeps_by_size(void)
@@ -100,6 +101,9 @@ bool claim_trim(const struct log_status *status, uint64_t slot)
 
 static uint64_t find_goal(const struct log_status *status, uint64_t saved)
 {
+	/* A host that replayed the slots of a trusted snapshot could get other data. */
+	if (overruled && saved >= overruled && status->first <= overruled)
+		return space_allowed(LOG_CLAIM_NAME, &status->kernel, overruled);
 	if (claim_keeps_by_size())
 		return space_surplus(saving_space(), LOG_CLAIM_NAME, &status->kernel, saved);
 	return space_allowed(LOG_CLAIM_NAME, &status->kernel, saved > kept ? saved - kept : 0);

@@ -6,8 +6,11 @@
 
 #define CLAIM_KEEP_BY_SIZE UINT64_MAX
 
-/* The log is trimmed to @keep slots before each durable snapshot, or by the library's rule. */
-void claim_open(uint64_t keep);
+/*
+ * The log is trimmed to @keep slots before each durable snapshot, or by the library's rule.  No
+ * slot through @trusted is kept.
+ */
+void claim_open(uint64_t keep, uint64_t trusted);
 bool claim_keeps_by_size(void);
 /* Moves the claim and the trim point to the durable snapshot.  Only for verified data. */
 void claim_update(const struct log_status *status);
