@@ -87,6 +87,9 @@ def run_export(arguments: argparse.Namespace, work: pathlib.Path) -> str:
     source = arguments.backup or work / "source.rdb"
     if arguments.backup and arguments.file.exists() and arguments.file.samefile(source):
         raise Failure("the export would replace the backup: choose another name")
+    if arguments.file.exists() and snapshot.find_record(arguments.file):
+        raise Failure(f"{arguments.file} is a backup or the snapshot of a replicated server, which "
+                      "cannot start from an export: choose another name")
     if not arguments.backup:
         fetch_current(connect_group(arguments), source)
     with scratch.loaded(source, arguments.server, work) as data:

@@ -56,6 +56,15 @@ def last_lines(output: str) -> str:
     return "\n".join("  " + line for line in output.splitlines()[-4:])
 
 
+def check_whole(source: pathlib.Path) -> None:
+    """Each file of an append-only directory loads by itself, but has only a part of the data."""
+    for manifest in source.parent.glob("*.manifest"):
+        names = os.fsdecode(manifest.read_bytes()).split() if os.access(manifest, os.R_OK) else []
+        parts = [path for path in source.parent.iterdir() if path.name in names]
+        if source in parts and any(snapshot.has_data(part) for part in parts if part != source):
+            raise Failure(f"{source} has only a part of the data: import its directory instead")
+
+
 def stage(source: pathlib.Path, work: pathlib.Path) -> tuple[list[str], bool]:
     """Put the source where the server loads it.  Return its options, and if times are shifted."""
     if source.is_dir():
@@ -66,6 +75,7 @@ def stage(source: pathlib.Path, work: pathlib.Path) -> tuple[list[str], bool]:
         shutil.copytree(source, work / "appendonlydir", copy_function=shutil.copyfile)
         (work / "appendonlydir").chmod(0o700)
         return ["--appendfilename", manifests[0].stem], False
+    check_whole(source)
     with source.open("rb") as file:
         if not file.read(8).startswith((*snapshot.SIGNATURES, b"*", b"#")):
             raise Failure(f"{source} is neither an RDB file nor an append-only file; "

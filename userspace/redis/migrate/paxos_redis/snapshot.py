@@ -10,11 +10,12 @@ from .report import Failure, Progress
 
 BLOCK = 1 << 20
 SIGNATURES = (b"REDIS", b"VALKEY")
-MAGIC_BYTES, CHECKSUM_BYTES = 9, 8
-OPCODE_MODULE_AUX, OPCODE_AUX = b"\xf7", b"\xfa"
+MAGIC_BYTES, CHECKSUM_BYTES, LOG_ID_BYTES = 9, 8, 16
+OPCODE_MODULE_AUX, OPCODE_AUX, OPCODE_EOF = b"\xf7", b"\xfa", b"\xff"
 TAG_END, TAG_FLOAT, TAG_DOUBLE, TAG_STRING = 0, 3, 4, 5
 CRC_POLYNOMIAL = 0x95ac9329ac4bc9b5     # CRC-64 by Jones, reflected
 IMPORT_MARK = b"\x0cpaxos-import\x05\x14\x01"   # see save() in ../import.c
+LOG_ID_MARK = b"\x0cpaxos-log-id\x05\x10"       # see source_save() in ../../snapshot/source.c
 DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
 MODULE_TYPE = sum(DIGITS.index(letter) << 6 * place
                   for place, letter in enumerate(reversed("paxos-log")))
@@ -92,23 +93,46 @@ def skip_module_fields(file: BinaryIO) -> None:
             read_length(file)
 
 
+def read_header(file: BinaryIO) -> tuple[int, int] | None:
+    """Move to the first key or function, and return the offsets of the module's record."""
+    record = None
+    if not file.read(MAGIC_BYTES).startswith(SIGNATURES):
+        file.seek(0)
+        return None
+    while True:
+        start, opcode = file.tell(), file.read(1)
+        if opcode == OPCODE_AUX:
+            skip_string(file)
+            skip_string(file)
+        elif opcode == OPCODE_MODULE_AUX:
+            module_type = read_length(file) >> 10
+            skip_module_fields(file)
+            if module_type == MODULE_TYPE:
+                record = start, file.tell()
+        else:
+            file.seek(start)
+            return record
+
+
 def find_record(path: pathlib.Path) -> tuple[int, int] | None:
     """Return the offsets at which the module's record begins and ends, if the file has one."""
     with path.open("rb") as file:
-        if not file.read(MAGIC_BYTES).startswith(SIGNATURES):
-            return None
-        while True:
-            start, opcode = file.tell(), file.read(1)
-            if opcode == OPCODE_AUX:
-                skip_string(file)
-                skip_string(file)
-            elif opcode == OPCODE_MODULE_AUX:
-                module_type = read_length(file) >> 10
-                skip_module_fields(file)
-                if module_type == MODULE_TYPE:
-                    return start, file.tell()
-            else:
-                return None
+        return read_header(file)
+
+
+def has_data(path: pathlib.Path) -> bool:
+    """False for an empty file, and for an RDB file without keys, functions or later commands."""
+    with path.open("rb") as file:
+        read_header(file)
+        rest = file.read(CHECKSUM_BYTES + 2)
+    return len(rest) > (CHECKSUM_BYTES + 1 if rest.startswith(OPCODE_EOF) else 0)
+
+
+def log_of(path: pathlib.Path) -> bytes:
+    """The identity of the snapshot's log, or nothing."""
+    record = find_record(path)
+    with path.open("rb") as file:
+        return file.read(record[1] if record else 0).partition(LOG_ID_MARK)[2][:LOG_ID_BYTES]
 
 
 def crc(data: bytes) -> int:
@@ -168,6 +192,11 @@ def strip_record(source: pathlib.Path, record: tuple[int, int], target: pathlib.
 
 def publish(temporary: pathlib.Path, target: pathlib.Path) -> None:
     """Give a finished file its name, so that a partial one never has it."""
+    # A group that was created after a disaster is empty until this very file has been restored.
+    if not has_data(temporary) and target.exists() and has_data(target):
+        if not (log := log_of(temporary)) or log != log_of(target):
+            raise Failure(f"there is no data to write, but {target} has some: to load that file, "
+                          "run paxos-redis restore; to replace it, remove it first")
     temporary.chmod(0o600)
     with temporary.open("rb") as file:
         os.fsync(file.fileno())
