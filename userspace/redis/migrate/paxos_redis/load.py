@@ -14,6 +14,7 @@ from .report import Failure, Progress
 KEYS_PER_SCAN = 1000
 BATCH_BYTES = 1 << 20
 PATIENCE_S = 120        # for a group that is electing a leader, or saving to make room
+FIRST_PAUSE_S = 0.2
 
 # Returns a cursor, then pairs of a count and that many RESTORE commands, ready to be sent.
 COMMANDS = """
@@ -41,8 +42,11 @@ return result
 
 
 def persist(action: Callable[[], Any]) -> Any:
-    """Repeat an idempotent action while the group cannot serve it."""
-    deadline, warned = time.monotonic() + PATIENCE_S, False
+    """Repeat an idempotent action while the group cannot serve it.
+
+    The pauses grow, because every host keeps the logged parts of a command that did not fit.
+    """
+    deadline, pause_s = time.monotonic() + PATIENCE_S, FIRST_PAUSE_S
     while True:
         try:
             return action()
@@ -50,10 +54,10 @@ def persist(action: Callable[[], Any]) -> Any:
             transient = not isinstance(error, (redis.ResponseError, redis.AuthenticationError))
             if not (transient or str(error).startswith("TRYAGAIN")) or time.monotonic() > deadline:
                 raise
-            if not warned:
+            if pause_s == FIRST_PAUSE_S:
                 print(f"retrying: {error}", file=sys.stderr)
-            warned = True
-            time.sleep(0.2)
+            time.sleep(pause_s)
+            pause_s *= 1.5
 
 
 def batches(source: Any) -> Iterator[tuple[int, bytes]]:
