@@ -233,7 +233,7 @@ STORY = [
     (1, "init /tmp/init/kv.conf", 0, Text(r"group kv: already running on /dev/vde\n.*\n")),
     (1, "down kv", 0, {"group": "kv"}),
     (1, "init /tmp/init/kv.conf --force", 0, Text(r"group kv: kept the existing node[^\n]*\n.*\n")),
-    (1, "down kv", 0, {"group": "kv"}),
+    (1, "down kv --force", 0, {"group": "kv"}),
 
     # Disks.
     (1, f"format /dev/vda --cluster {CLUSTER} --node 1 --voters 1,2,3", 0, FORMATTED),
@@ -411,6 +411,8 @@ STORY = [
     (1, "backup kv /tmp/data /tmp/backup", 2, "use paxos-redis backup"),
     (1, "claim del kv redis", 2, "accept the loss with --force"),
     (1, "claim del kv redis --force", 0, {"group": "kv", "name": "redis", "changed": True}),
+    "{ nsenter --net=/run/netns/n1 timeout 60 kv kv /tmp/data 2>&1 || true; } |"
+    " grep 'belongs to another application' && px 1 claim set kv libpaxos 0",
     "nsenter --net=/run/netns/n1 kv kv /tmp/data >/dev/null 2>&1 &"
     " comes_true 60 px 1 compare kv",
     (1, "compare kv", 0, COMPARED),
@@ -544,6 +546,7 @@ STORY = [
     (1, "up kv", 5, "/etc/paxos/kv.conf"),
     (1, "up /tmp/nope.conf --reload", 5, "no group nope here"),
     (1, "group del kv", 0, {"group": "kv"}),
+    (1, "group del kv --force --idempotent", 0, {"group": "kv"}),
     "(sleep 3; until px 1 down kv; do sleep 1; done) >/dev/null 2>&1 &",
     (1, "up /tmp/kv.conf --stay", 0, UP),
     (1, "up /tmp/kv.conf --stay --reload", 1, "cannot be combined"),

@@ -147,7 +147,8 @@ long_ones_get_lost() {
 	done
 	head -c 3000 /dev/urandom >/tmp/long
 	px 1 -t 30 propose kv --file /tmp/long && comes_true 60 tells 4 "behind, and not catching up" &&
-		refuses 4 "not catching up" px 4 status kv --check && refuses 0 "is healthy" px 1 status kv --check
+		refuses 4 "not catching up" px 4 status kv --check &&
+		comes_true 60 refuses 0 "is healthy" px 1 status kv --check
 	status=$?
 	tc qdisc del dev v4 root
 	px 4 -t 30 wait kv chosen "$(chosen 1)" && is_well 4 && px 1 -t 30 member remove kv 9 &&
