@@ -114,6 +114,11 @@ def skip_ahead(group, node, status, match):
     return not node.serves and not group.attempt(node, match[1]).code
 
 
+def grow_journal(group, node, status, match):
+    """A file grows. A RAM disk cannot, so there the command must be refused without harm."""
+    return not group.attempt(node, f"-t 3 {match[1]}").code
+
+
 def enable(group, nodes):
     disabled = [node for node in nodes if node and node.disabled]
     for node in disabled:
@@ -172,6 +177,7 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"paxosctl (snapshot-installed kv SLOT)", install_snapshot),
     (r"that this node has their addresses", correct_file),
     (r"^only if this host is a tie-breaker .*paxosctl (snapshot-installed kv \d+)$", skip_ahead),
+    (r"^to add space without discarding .*paxosctl (resize kv --size \w+)$", grow_journal),
     (r"^do not stop this node yet; .* write the journal back: (.*)", restore_journal),
     (r"^after correcting the cause .*restart this node", restart_node),
     (r"^application '\w+' on node (\d+) has failed (?:or hangs )?\(", restart_program),
