@@ -78,7 +78,8 @@ static int choose_size(struct resize *resize, uint64_t device_size)
 		*size = is_file(resize->path) ? old : port_max(most, old);
 	if (*size > most)
 		return fail(EXIT_REFUSED, "%s has space for a journal of %" PRIu64
-			    " bytes at most, but %" PRIu64 " are needed",
+			    " bytes at most, but %" PRIu64
+			    " are needed: enlarge it, or name a larger device",
 			    resize->path, most, *size);
 	if (*size < old)
 		return fail(EXIT_REFUSED, "the journal has %" PRIu64
