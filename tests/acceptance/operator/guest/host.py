@@ -104,7 +104,8 @@ class Host:
         self.redis.kill()
         self.kv.kill()
         self.reinstall()
-        self.paxosctl.run("down kv")
+        if self.paxosctl.run("down kv").code:  # released tools have no --force
+            self.paxosctl.run("down kv --force")
         self.erase_disk()
         self.plug(True)
         self.unblock()
