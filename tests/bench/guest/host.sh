@@ -25,8 +25,9 @@ scenario_hogs() {
 	end
 }
 
+# etcd can stall for 400 ms, which must not fill its window.
 scenario_barriers() {
-	local load=(-R -d 64 -w "$(by_system 10 50)" -t "$(by_system 40 100)")
+	local load=(-R -d 64 -w "$(by_system 10 50)" -t "$(by_system 40 1000)")
 	begin 20M
 	generate "$leader" -n 1 >/dev/null
 	measure_urgent leader "$leader" "${load[@]}"
