@@ -14,8 +14,8 @@
 # make test             run the quick tests, which need neither root nor virtual machines
 # make check            run the tests that CI runs
 # make lab              run the long campaigns, which make check omits
-# make check-kernels    test older and newer kernels, PREEMPT_RT, arm64 and other compilers
-# make check-packages   build and install all packages in fresh Debian 12 and 13 systems
+# make check-kernels    test debug, older and newer kernels, PREEMPT_RT, arm64 and other compilers
+# make check-packages   test the packages, the units and other Redis servers in Debian 12 and 13
 #     TIER=name         with the five targets above: run one tier; TIER=list describes them
 #     LONG=1            with the same targets: run the campaigns at their full sizes
 # make style            run checkpatch, sparse and the script linters

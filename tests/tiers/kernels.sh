@@ -3,8 +3,8 @@
 #
 # Tiers of other kernels and architectures.
 
-add_tier kernels stock-sid 1500 "Debian unstable: the selftest parts of make check and of the tier
-	recovery, and the lock selftests."
+add_tier kernels stock-sid 1500 "Debian unstable: the selftest parts of make check and of the tiers
+	guards and recovery, and the lock selftests."
 add_tier kernels kunit 600 "The core's unit tests on the debug kernel."
 add_tier kernels stock-rt 600 "Debian 12 with PREEMPT_RT, on two CPUs: the cluster tests and the
 	quick lock selftests."
@@ -38,7 +38,8 @@ all_selftests_on() { # kernel
 	for parts in "$cluster_parts features $interface_parts teardown" "$realtime_parts"; do
 		selftests "$1" full 2700 "$parts" || status=1
 	done
-	for parts in "$protocol_parts" "$storage_parts" "$timing_parts networks" "$recovery_parts"; do
+	for parts in "$protocol_parts" "$storage_parts" "$timing_parts networks" "$guard_parts" \
+		"$recovery_parts"; do
 		in_guest "$1" full 2700 "$parts" --virtual-time || status=1
 	done
 	lock_tests_on "$1" --virtual-time && in_guest "$1" full 600 locks-realtime && return $status

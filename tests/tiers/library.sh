@@ -11,8 +11,9 @@ add_tier test,check library-database 4 "The SQLite example on the test backend: 
 	refused SQL, imports, and an upgrade from 0.3.0."
 add_tier check library 100 "A key-value server on libpaxos stays linearizable through kills, a
 	partition, a replaced host and a salvage. The kernel passes the test backend's conformance
-	suite. Health checks are right in an election, under load, on a hung disk, and with stopped
-	or paused programs."
+	suite."
+add_tier lab library-health 90 "Health checks are right in an election, under load, on a hung disk,
+	and with stopped or paused programs."
 add_tier lab library-long 580 "libpaxos with lost and damaged snapshots, backups, full directories
 	and a large transfer. Size: 64 MiB; with LONG=1, 640 MiB, and 100 kills."
 add_tier lab library-mutants 200 "More seeds on the library's model, and the mutants of libpaxos,
@@ -40,7 +41,8 @@ library_tests() { # size, timeout, parts in tests/library/guest, guest's options
 tier_library-backend() { tests/library/backend/run; }
 tier_library-database() { tests/library/database/run; }
 tier_library-model() { make -s -C tests/library check; }
-tier_library() { library_tests full 900 "conformance campaign health"; }
+tier_library() { library_tests full 900 "conformance campaign"; }
+tier_library-health() { library_tests full 900 health; }
 tier_library-enroll() { library_tests full 600 enroll; }
 tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
 

@@ -5,19 +5,20 @@
 
 add_tier check redis 170 "Three Redis servers on a fake log behave as one, and pass a selection of
 	Redis's own suite."
-add_tier check redis-kernel 130 "Redis on the kernel's log keeps its data through trims, lost disks,
-	retain, salvage and restores."
-add_tier lab redis-suites 500 "The upstream suites of Debian 12's Redis, of Debian 13's Redis and
-	Valkey, and of redis-py, which is skipped if the mirror lacks its source. Size: a selection
-	for Debian 13; with LONG=1, all."
+add_tier check redis-kernel 70 "Redis on the kernel's log keeps its data through trims and lost
+	disks."
+add_tier lab redis-recovery 140 "Redis keeps its data through retain, salvage and restores."
+add_tier packages,long redis-suites 500 "The upstream suites of Debian 12's Redis, of Debian 13's
+	Redis and Valkey, and of redis-py, which is skipped if the mirror lacks its source. Size: a
+	selection for Debian 13; with LONG=1, all."
 add_tier lab redis-containment 400 "On three Redis servers, and on two with a tie-breaker: harmful
 	requests, restricted users, wrong clocks, repairs, and the switch to the newest Redis and
 	Valkey, which is skipped without micromamba."
 add_tier lab redis-transfer 340 "Redis hosts fail over, catch up on a saturated link, rejoin with
 	TLS, and work with release 0.1.0."
-add_tier lab redis-servers 200 "The fake log's tests and generated commands on each supported Redis
-	and Valkey, and an upgrade from 0.2.0. The newest servers are skipped without micromamba.
-	Size: 2,000 commands; with LONG=1, 10,000."
+add_tier packages,long redis-servers 200 "The fake log's tests and generated commands on each
+	supported Redis and Valkey, and an upgrade from 0.2.0. The newest servers are skipped
+	without micromamba. Size: 2,000 commands; with LONG=1, 10,000."
 add_tier lab redis-faults 250 "Redis under load, with a journal that fills, a partition and kills.
 	Size: 9 kills; with LONG=1, 201."
 add_tier lab redis-powercuts 360 "Redis under power cuts, and a restore after the loss of all disks.
@@ -48,7 +49,8 @@ tier_redis() {
 		batches caching permissions skew switch
 }
 
-tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery" --virtual-time; }
+tier_redis-kernel() { redis_selftests full 1800 redis --virtual-time; }
+tier_redis-recovery() { redis_selftests full 1800 redis-recovery --virtual-time; }
 tier_redis-health() { redis_selftests full 1800 redis-health --virtual-time; }
 tier_redis-faults() { redis_selftests "$(sized full long)" 7200 "redis-faults teardown"; }
 tier_redis-speed() { tests/redis/system/speed && tests/redis/system/speed --checks; }

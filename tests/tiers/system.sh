@@ -22,8 +22,8 @@ add_tier lab operator 400 "Seeded sequences of procedures and mistakes, under lo
 	run the procedure commands with each kind of application. Size: 13 and 7 seeds; with LONG=1,
 	113 and 40."
 add_tier lab bpftrace 100 "The tracing scripts run under Debian's bpftrace."
-add_tier lab boots 410 "The systemd units and the needrestart exception, through two boots and
-	shutdowns."
+add_tier packages,long boots 410 "The systemd units and the needrestart exception, through two boots
+	and shutdowns."
 add_tier lab hibernation 200 "Hibernation and suspend to RAM."
 add_tier lab secrets 70 "Values and keys do not leak to the network, to logs or into freed memory."
 add_tier lab docs-applications 100 "The recovery procedures keep the data of libpaxos and Redis, and
@@ -31,8 +31,9 @@ add_tier lab docs-applications 100 "The recovery procedures keep the data of lib
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
 add_tier lab outcomes-long 320 "More seeded faults of links, disks, files, clocks and processes,
 	with each kind of application. Size: 23 seeds; with LONG=1, 201."
-add_tier lab procedures 850 "create, join, key rotate, resize, backup and recover lose nothing on
-	three hosts with systemd, under load. The example playbook works with Debian's Ansible."
+add_tier packages,long procedures 850 "create, join, key rotate, resize, backup and recover lose
+	nothing on three hosts with systemd, under load. The example playbook works with Debian's
+	Ansible."
 add_tier long bench-hosts 300 "bench/hosts compares three guests with etcd over ssh, and leaves
 	nothing behind."
 add_tier long procedure-cuts 630 "The commands of the tier procedures finish their job after a power
