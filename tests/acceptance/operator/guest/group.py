@@ -166,7 +166,8 @@ class Group:
         node.host.kv.kill()
         if node.config:
             with self.without_lock_requests():
-                self.must(node, "down kv")
+                if self.attempt(node, "down kv").code:  # a shutdown discards a deleted journal
+                    self.must(node, "down kv --force" if node.harmed == "journal" else "down kv")
         node.config, node.read = None, 0
 
     def overhaul(self, node):
