@@ -17,12 +17,13 @@ all_healthy() {
 	done
 }
 
-# In a batch the wait begins at once, while the status still counts the stopped peer.
-peer_just_stopped() {
-	stop_node 3 || return
+# In a batch the wait begins at once, while the status still counts the peer.  A planned stop would
+# not do, because the peer announces it.
+peer_just_failed() {
+	cut_off 3 || return
 	printf '%s\n' 'status kv --check' 'wait kv safe-to-stop -t 6' |
-		refuses 3 "node 3: unreachable" px 2 -B - >/tmp/stopped &&
-		grep "3 of 3 voters up" /tmp/stopped
+		refuses 3 "node 3: unreachable" px 2 -B - >/tmp/failed &&
+		stop_node 3 && plug_in 3 && grep "3 of 3 voters up" /tmp/failed
 }
 
 reports_degraded() { # why node 3 cannot vote
@@ -62,7 +63,7 @@ one_way_link() {
 begin "group health"
 ok "three nodes" eval 'format_disks 3 && start_cluster 3 && lead 1'
 ok "any node of a healthy group is safe to stop" all_healthy
-ok "a peer that was stopped a moment ago does not count" peer_just_stopped
+ok "a peer that failed a moment ago does not count" peer_just_failed
 ok "a group with a stopped voter is degraded" reports_degraded unreachable
 ok "the voter returns after its slots were trimmed" peer_returns_after_trim
 ok "the group is still degraded" reports_degraded snapshot-needed
