@@ -2,6 +2,9 @@
 /* Once the faults are over, every member's status must converge on the truth. */
 #include "sim.h"
 
+/* A repaired link needs three rounds of the survey, however short the election timeout is. */
+#define SURVEY_US	(2 * SECOND_US)
+
 /* The voters that could accept a new value now. */
 static u32 able_voters(struct sim *sim)
 {
@@ -76,6 +79,8 @@ void health_check(struct sim *sim)
 	u64 until_us = sim->now_us + recover_patience_us(sim);
 	struct node *node;
 
+	if (sim->config.size_limits)
+		until_us += SURVEY_US;
 	while ((node = wrong_node(sim)) && recover_possible(sim)) {
 		if (sim->now_us > until_us)
 			sim_fail(sim, "status: n%u reports a wrong %s; the able voters are 0x%x",
