@@ -201,7 +201,7 @@ CASE(a_save_that_fills_the_disk_does_not_stop_the_storage)
 
 CASE(a_save_leaves_space_for_the_storage)
 {
-	share_disk(STATE + KIB);
+	share_disk(STATE + 6 * KIB);	/* enough for the test write after the data */
 	expect(finish(host_snapshot(a)), -ENOSPC);
 	expect(disk_used(disk_of(a)), 0);
 }
