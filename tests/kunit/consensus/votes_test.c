@@ -45,7 +45,7 @@ static void forward(struct lab *lab)
 	give(lab, A, B, PAXOS_ACCEPT);
 }
 
-static void barrier(struct lab *lab, u8 node, u64 cookie)
+static void begin_barrier(struct lab *lab, u8 node, u64 cookie)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_BARRIER, .cookie = cookie };
 
@@ -55,7 +55,7 @@ static void barrier(struct lab *lab, u8 node, u64 cookie)
 /* B's barrier reaches the leader. */
 static void request_barrier(struct lab *lab)
 {
-	barrier(lab, B, 9);
+	begin_barrier(lab, B, 9);
 	give(lab, B, A, PAXOS_BARRIER);
 }
 
@@ -452,7 +452,7 @@ static void a_barrier_covers_slots_chosen_without_the_leader(struct kunit *test)
 			give(lab, i, B, PAXOS_ACCEPTED);
 	}
 	KUNIT_ASSERT_EQ(test, lab_answer(lab, B, 1)->slot, 2ull);
-	barrier(lab, A, 9);
+	begin_barrier(lab, A, 9);
 	lab_live(lab, 100);
 	KUNIT_EXPECT_GE(test, lab_answer(lab, A, 9)->slot, 2ull);
 }
@@ -463,13 +463,13 @@ static void an_older_answer_does_not_lower_an_early_one(struct kunit *test)
 	struct lab *lab = group(test, 3);
 	struct paxos_message late;
 
-	barrier(lab, B, 8);
+	begin_barrier(lab, B, 8);
 	give(lab, B, A, PAXOS_BARRIER);
 	late = lab_take(lab, A, B, PAXOS_BARRIER_ANSWER)->message;
 	lab_propose(lab, A, "acknowledged", 1);
 	lab_settle(lab);
 	lab_propose(lab, A, "open", 2);
-	barrier(lab, B, 9);
+	begin_barrier(lab, B, 9);
 	give(lab, B, A, PAXOS_BARRIER);
 	give(lab, A, B, PAXOS_BARRIER_ANSWER);
 	lab_say(lab, A, B, &late, NULL, 0);

@@ -7,6 +7,9 @@
 #include <stdbool.h>
 #include <string.h>
 
+/* The kernel's header brings this macro, so a suite that reuses the name must fail here too. */
+#define barrier()	__asm__ __volatile__("" : : : "memory")
+
 struct kunit {
 	void *priv;
 	const char *name;
