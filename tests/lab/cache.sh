@@ -29,8 +29,8 @@ distribution() {
 	esac
 }
 
-# lacks history|root NAME: if the prerequisite is missing, report the test as skipped and succeed.
-lacks() {
+# skip_without history|root NAME: if that is missing, report the test as skipped and succeed.
+skip_without() {
 	case $1 in
 	history)
 		# Any other error of git must fail the test.

@@ -16,7 +16,7 @@ add_tier() {
 	tier_seconds[$2]=$3 tier_descriptions[$2]=${4:?tier $2 has no description}
 }
 
-# need PREREQUISITE NAME...: skip these tiers on a host that lacks it; see lacks in cache.sh.
+# need PREREQUISITE NAME...: skip these tiers on a host that lacks it; see cache.sh.
 need() {
 	local name
 	for name in "${@:2}"; do
@@ -27,7 +27,7 @@ need() {
 run_or_skip() { # name
 	local prerequisite
 	for prerequisite in ${tier_needs[$1]-}; do
-		! lacks "$prerequisite" "$1" || return 0
+		! skip_without "$prerequisite" "$1" || return 0
 	done
 	"tier_$1"
 }

@@ -85,6 +85,9 @@ lacks() {
 	[ $? = 1 ]
 }
 
+# A later function of the same name would silently replace an assertion.
+readonly -f ok refuses is lacks
+
 lines_of() { # text number: so many lines "text 1", "text 2" ...
 	seq "$2" | sed "s/^/$1 /"
 }

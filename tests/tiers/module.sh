@@ -177,7 +177,7 @@ tier_bounds() { in_guest stock lab 3600 bounds --virtual-time --memory 2048; }
 
 tier_reports() {
 	in_guest stock lab 900 reports --virtual-time && library_tests full 900 tiebreaker &&
-		{ lacks history "reports beside 7570b97" || with_module stock tests/system/upgrade/reports; }
+		{ skip_without history "reports beside 7570b97" || with_module stock tests/system/upgrade/reports; }
 }
 
 tier_detours() {
@@ -188,5 +188,5 @@ tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; 
 
 tier_upkeep() {
 	in_guest stock lab 1800 upkeep --virtual-time --memory 1536 &&
-		{ lacks history "procedures beside 22fbbf82" || with_module stock tests/system/upgrade/procedures; }
+		{ skip_without history "procedures beside 22fbbf82" || with_module stock tests/system/upgrade/procedures; }
 }

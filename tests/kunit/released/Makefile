@@ -15,7 +15,7 @@ build_core = $(CC) $(CFLAGS) -fPIC -shared -Wl,-Bsymbolic -I$1/kmod/core/format 
 	$1/userspace/port/port.c
 
 check:
-	@bash -c '. ../../lab/cache.sh && lacks history "the comparison with the releases"' || \
+	@bash -c '. ../../lab/cache.sh && skip_without history "the comparison with the releases"' || \
 		$(MAKE) compare
 
 compare: tables today.so $(RELEASES:%=released-%.so)
