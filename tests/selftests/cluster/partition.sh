@@ -3,9 +3,10 @@
 # The minority side never succeeds; the majority carries on; then it heals.
 
 minority_never() {
+	# After packet loss, a leader waits for up to four election timeouts before it steps down.
+	local out status=0 seconds=$((5 * ${timing##* } / 1000))
 	# Whether it left the node or not: it must not be answered with success.
-	local out status=0
-	out=$(px "$lonely" -t 4 propose kv "from the minority" 2>&1) || status=$?
+	out=$(px "$lonely" -t $seconds propose kv "from the minority" 2>&1) || status=$?
 	echo "exit $status: $out"
 	[ $status = 3 ] || [ $status = 4 ] || return
 	# By now the node knows that it is alone: nothing leaves it.
