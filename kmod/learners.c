@@ -218,8 +218,8 @@ void paxos_learn_resume(struct paxos_learner *learner)
  *
  * On return, none of the learner's callbacks is running or will run again.
  *
- * Context: process; sleeps.  Not from one of the learner's callbacks, nor from a paxos_done_fn,
- * for which a callback may be waiting.
+ * Context: process; sleeps.  Not from a callback of any learner, nor from a paxos_done_fn, for
+ * which a callback may be waiting.
  */
 void paxos_learn_stop(struct paxos_learner *learner)
 {

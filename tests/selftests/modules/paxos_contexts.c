@@ -26,6 +26,7 @@ enum level {
 	PROCESS,			/* with interrupts and softirqs enabled */
 	SLEEP,
 	WAIT,				/* for the group's thread */
+	STOP,				/* wait for a learner's callback */
 };
 
 static struct paxos_group *group;
@@ -244,12 +245,12 @@ static const struct {
 	{ SLEEP, call_pin },
 	{ WAIT, call_open },
 	{ WAIT, call_sync },
-	{ WAIT, call_learn_stop },
 	{ WAIT, call_propose },
 	{ WAIT, call_barrier },
 	{ WAIT, call_trim },
 	{ WAIT, call_installed },
 	{ WAIT, call_claim },
+	{ STOP, call_learn_stop },
 };
 
 /* @net is the namespace that the context concerns, or NULL. */
@@ -350,14 +351,14 @@ static void on_timer(struct timer_list *timer)
 static int on_net_init(struct net *net)
 {
 	if (net == home || THIS_MODULE->state == MODULE_STATE_LIVE)
-		run("pernet init", WAIT, net);
+		run("pernet init", STOP, net);
 	return 0;
 }
 
 static void on_net_exit(struct net *net)
 {
 	if (!check_net(net))
-		run("pernet exit", WAIT, net);
+		run("pernet exit", STOP, net);
 	if (net == home)
 		WRITE_ONCE(home, NULL);
 }
@@ -366,7 +367,7 @@ static int on_device(struct notifier_block *block, unsigned long event, void *in
 {
 	if (THIS_MODULE->state == MODULE_STATE_LIVE &&
 	    (event == NETDEV_REGISTER || event == NETDEV_UNREGISTER))
-		run("netdevice notifier", WAIT, dev_net(netdev_notifier_info_to_dev(info)));
+		run("netdevice notifier", STOP, dev_net(netdev_notifier_info_to_dev(info)));
 	return NOTIFY_DONE;
 }
 
@@ -380,7 +381,7 @@ static void run_own_contexts(void)
 	static DEFINE_SPINLOCK(lock);
 	static struct irq_work work;
 
-	run("process", WAIT, NULL);
+	run("process", STOP, NULL);
 	spin_lock(&lock);
 	run("spinlock", PROCESS, NULL);
 	spin_unlock(&lock);
