@@ -148,8 +148,9 @@ joins() { # host, and its id
 	paxosctl format "$(disk_of "$1")" --cluster "$(field 1 cluster)" --node "$1" --join \
 		--force >/dev/null && starts_at_last "$1" start_joined "$1" 1 2 3 &&
 		tries px 1 -t 100 member add kv "$1" "$(address "$1")" || return
+	# The table is requested once per election timeout, and one failed allocation loses it.
 	is_state "$1" snapshot-needed "" &&
-		tries px "$1" -t 60 snapshot-installed kv "$(($(field 1 first) - 1))" || return
+		tries px "$1" -t 400 snapshot-installed kv "$(($(field 1 first) - 1))" || return
 	is_well "$1" || return
 	tries px 1 -t 100 member promote kv "$1"
 }
