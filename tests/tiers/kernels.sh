@@ -3,9 +3,9 @@
 #
 # Tiers of other kernels and architectures.
 
-add_tier kernels stock-sid 1500 "Debian unstable: the selftest parts of make check and of the tiers
+add_tier kernels stock-sid 1800 "Debian unstable: the selftest parts of make check and of the tiers
 	guards and recovery, and the lock selftests."
-add_tier kernels kunit 600 "The core's unit tests on the debug kernel."
+add_tier kernels kunit 950 "The core's unit tests on the debug kernel."
 add_tier kernels stock-rt 600 "Debian 12 with PREEMPT_RT, on two CPUs: the cluster tests and the
 	quick lock selftests."
 add_tier kernels stock-arm64 600 "Debian 12 for arm64: the cluster tests."

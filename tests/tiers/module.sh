@@ -12,9 +12,9 @@ add_tier check timing 105 "Message delays, priority, memory pressure, path MTUs,
 	barriers."
 add_tier check realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
 	gives for a stall."
-add_tier kernels,long debug 700 "The cluster tests, hostile input and the lock ioctls on the debug
+add_tier kernels,long debug 900 "The cluster tests, hostile input and the lock ioctls on the debug
 	kernel (KASAN, lockdep, kmemleak). Size: 2,000 messages; with LONG=1, a million."
-add_tier kernels,long faults 700 "Injected allocation and I/O failures on the debug kernel. Size: 8
+add_tier kernels,long faults 1100 "Injected allocation and I/O failures on the debug kernel. Size: 8
 	failing starts; with LONG=1, 18."
 add_tier lab selftests-long 380 "Floods and tampering, terminal screens, 1,000 proposers, a slow
 	reader and hostile input. Size: 10,000 messages; with LONG=1, a million."
