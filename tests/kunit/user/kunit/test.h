@@ -8,7 +8,7 @@
 #include <string.h>
 
 /* The kernel's header brings this macro, so a suite that reuses the name must fail here too. */
-#define barrier()	__asm__ __volatile__("" : : : "memory")
+#define barrier()	__atomic_signal_fence(__ATOMIC_SEQ_CST)
 
 struct kunit {
 	void *priv;
