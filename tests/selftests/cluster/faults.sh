@@ -143,25 +143,13 @@ refusal_is_lost() { # node
 	[ $status = 0 ] && start_node "$1" 3 && is_well "$1"
 }
 
-# A peer allocates a snapshot's table page by page, so this too takes many allocations.
-installs_at_last() { # node slot
-	local percent status
-	for percent in "$usual" 1 0; do
-		rate "$percent"
-		tries px "$1" -t 20 snapshot-installed kv "$2"
-		status=$?
-		grep -qF 'no reachable peer can serve' /tmp/tried || break
-	done
-	rate "$usual"
-	return $status
-}
-
 # A new node, of whose log the beginning is trimmed already.
 joins() { # host, and its id
 	paxosctl format "$(disk_of "$1")" --cluster "$(field 1 cluster)" --node "$1" --join \
 		--force >/dev/null && starts_at_last "$1" start_joined "$1" 1 2 3 &&
 		tries px 1 -t 100 member add kv "$1" "$(address "$1")" || return
-	is_state "$1" snapshot-needed "" && installs_at_last "$1" $(($(field 1 first) - 1)) || return
+	is_state "$1" snapshot-needed "" &&
+		tries px "$1" -t 60 snapshot-installed kv "$(($(field 1 first) - 1))" || return
 	is_well "$1" || return
 	tries px 1 -t 100 member promote kv "$1"
 }
