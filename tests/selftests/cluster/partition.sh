@@ -3,8 +3,9 @@
 # The minority side never succeeds; the majority carries on; then it heals.
 
 minority_never() {
-	# After packet loss, a leader waits for up to four election timeouts before it steps down.
-	local out status=0 seconds=$((5 * ${timing##* } / 1000))
+	local out status=0 seconds
+	# A leader steps down within four election timeouts, which are 4 s each at the size small.
+	seconds=$(per_size 20 4)
 	# Whether it left the node or not: it must not be answered with success.
 	out=$(px "$lonely" -t $seconds propose kv "from the minority" 2>&1) || status=$?
 	echo "exit $status: $out"
