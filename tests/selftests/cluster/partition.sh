@@ -7,7 +7,7 @@ minority_never() {
 	# A leader steps down within four election timeouts, which are 4 s each at the size small.
 	seconds=$(per_size 20 4)
 	# Whether it left the node or not: it must not be answered with success.
-	out=$(px "$lonely" -t $seconds propose kv "from the minority" 2>&1) || status=$?
+	out=$(px "$lonely" -t "$seconds" propose kv "from the minority" 2>&1) || status=$?
 	echo "exit $status: $out"
 	[ $status = 3 ] || [ $status = 4 ] || return
 	# By now the node knows that it is alone: nothing leaves it.
