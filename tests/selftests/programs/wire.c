@@ -61,7 +61,8 @@ static int open_wire(const char *interface)
 		.sll_protocol = htons(ETH_P_ALL),
 		.sll_ifindex = if_nametoindex(interface),
 	};
-	int fd = socket(AF_PACKET, SOCK_RAW, htons(ETH_P_ALL));
+	/* With a protocol, the socket would capture the frames of all interfaces until bind(). */
+	int fd = socket(AF_PACKET, SOCK_RAW, 0);
 
 	if (fd < 0 || !address.sll_ifindex || bind(fd, (struct sockaddr *)&address, sizeof(address)) ||
 	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &second, sizeof(second)))
