@@ -12,6 +12,7 @@
  * requested again.  Peers are served in turn, with one LEARNT message or one whole table each.  The
  * core sizes each read of slots to the peer's path, and is notified when the read ends.
  */
+#include <linux/delay.h>
 #include <linux/mm.h>
 #include <linux/slab.h>
 
@@ -20,6 +21,9 @@
 #include "../disk/log.h"
 #include "../group.h"
 #include "serve.h"
+
+#define TABLE_RETRIES	50u	/* failed allocations that one table may retry */
+#define TABLE_RETRY_MS	2u
 
 static void serve_work(struct work_struct *work);
 
@@ -31,33 +35,20 @@ void paxos_server_init(struct paxos_server *server)
 	INIT_LIST_HEAD(&server->outbox);
 }
 
-/* Copy the table at the trim point.  The engine lock keeps a step from changing it meanwhile. */
-static struct paxos_table *copy_base(struct paxos_group *group)
-{
-	struct paxos_table *table = paxos_kvmalloc(sizeof(*table), GFP_NOIO | __GFP_NOWARN);
-
-	lockdep_assert_held(&group->lock);
-	if (table)
-		*table = *paxos_replica_base(group->replica);
-	return table;
-}
-
 /* Queue the job that the core has requested in @serve.  Called under the engine lock. */
 void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serve)
 {
 	struct paxos_server *server = &group->server;
 	struct paxos_serve_job *job = &server->job[serve->to];
-	struct paxos_table *table = serve->table ? copy_base(group) : NULL;
 	bool queued = false;
 
 	spin_lock(&server->lock);
 	if (server->stopping) {
 		queued = false;
 	} else if (serve->table && !job->table) {
-		job->table = table;
+		job->table = true;
 		job->slot = serve->from;
-		queued = table;
-		table = NULL;
+		queued = true;
 	} else if (!serve->table && !job->count && !(server->finished & BIT(serve->to))) {
 		job->first = serve->from;
 		job->from = serve->from;
@@ -66,7 +57,6 @@ void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serv
 		queued = true;
 	}
 	spin_unlock(&server->lock);
-	kvfree(table);
 	if (queued)
 		queue_work(paxos_diskwork_workqueue, &server->work);
 }
@@ -141,7 +131,6 @@ bool paxos_serve_send(struct paxos_group *group, u64 live_bytes)
 void paxos_server_stop(struct paxos_server *server)
 {
 	struct paxos_served *served;
-	unsigned int i;
 
 	spin_lock(&server->lock);
 	server->stopping = true;
@@ -150,8 +139,6 @@ void paxos_server_stop(struct paxos_server *server)
 	cancel_work_sync(&server->work);
 	while ((served = next_served(server)))
 		free_served(served);
-	for (i = 0; i < ARRAY_SIZE(server->job); i++)
-		kvfree(server->job[i].table);
 }
 
 /* Copy the job of the next member in turn.  Returns false if there is none, or when stopping. */
@@ -272,52 +259,87 @@ static void serve_slots(struct paxos_group *group, u32 member, const struct paxo
 	paxos_engine_wake(group);
 }
 
-/* Refuse the table at @slot, which cannot be built because the slots it needs were trimmed. */
-static void refuse_table(struct paxos_group *group, u32 member, u64 slot)
+/* Refuse the table at @slot, which cannot be built because of a trim through @trim. */
+static void refuse_table(struct paxos_group *group, u32 member, u64 slot, u64 trim)
 {
 	struct paxos_served *served = served_new(member, PAXOS_TABLE);
 
 	if (served)
-		served->length = paxos_table_refusal(slot, paxos_log_first(group->log) - 1,
-						     served->body->data);
+		served->length = paxos_table_refusal(slot, trim, served->body->data);
 	post_served(group, served);
 }
 
-static void send_table(struct paxos_group *group, u32 member, const u8 *encoded, u32 length,
-		       u64 slot)
+/*
+ * Pause after a failed allocation; false if no @retries are left.  A table needs several large
+ * allocations, and a peer that misses it asks again only after an election timeout.
+ */
+static bool retry_allocation(u32 *retries)
 {
+	if (!*retries)
+		return false;
+	--*retries;
+	msleep(TABLE_RETRY_MS);
+	return true;
+}
+
+static void *alloc_for_table(size_t size, u32 *retries)
+{
+	void *memory;
+
+	do {
+		memory = paxos_kvmalloc(size, GFP_NOIO | __GFP_NOWARN);
+	} while (!memory && retry_allocation(retries));
+	return memory;
+}
+
+static void send_table(struct paxos_group *group, u32 member, const struct paxos_table *table,
+		       u32 *retries)
+{
+	u8 *encoded = alloc_for_table(paxos_table_size(table), retries);
+	u32 length = encoded ? paxos_table_encode(table, encoded) : 0;
 	struct paxos_served *served;
 	u32 i;
 
-	for (i = 0; i < DIV_ROUND_UP(length, PAXOS_TABLE_PART_SIZE); i++) {
+	for (i = 0; i < paxos_table_parts(length); i++) {
 		wait_for_outbox(&group->server);
-		served = served_new(member, PAXOS_TABLE);
+		do {
+			served = served_new(member, PAXOS_TABLE);
+		} while (!served && retry_allocation(retries));
 		if (served)
-			served->length = paxos_table_part(encoded, length, slot, i,
+			served->length = paxos_table_part(encoded, length, table->slot, i,
 							  served->body->data);
 		post_served(group, served);
 	}
+	kvfree(encoded);
+}
+
+/* Build the table at @slot from the one at the trim point, which the engine lock keeps stable. */
+static int build_table(struct paxos_group *group, struct paxos_table *table, u64 slot)
+{
+	mutex_lock(&group->lock);
+	*table = *paxos_replica_base(group->replica);
+	mutex_unlock(&group->lock);
+	return paxos_log_table(group->log, table, slot, &group->server.stopping);
 }
 
 /* Build and post all parts of the table for @member, which asks again if a part is missing. */
-static void serve_table(struct paxos_group *group, u32 member, const struct paxos_serve_job *job)
+static void serve_table(struct paxos_group *group, u32 member, u64 slot)
 {
 	struct paxos_server *server = &group->server;
-	u8 *encoded = paxos_kvmalloc(PAXOS_TABLE_SIZE_MAX, GFP_NOIO);
-	int err = -ENOENT;
+	u32 retries = TABLE_RETRIES;
+	struct paxos_table *table = alloc_for_table(sizeof(*table), &retries);
+	int err = table ? build_table(group, table, slot) : -ENOMEM;
 
-	if (job->slot >= job->table->slot)
-		err = paxos_log_table(group->log, job->table, job->slot, &server->stopping);
+	/* The core's trim point is ahead of the log's until that trim is durable. */
 	if (err == -ENOENT)
-		refuse_table(group, member, job->slot);
-	else if (!err && encoded)
-		send_table(group, member, encoded, paxos_table_encode(job->table, encoded),
-			   job->slot);
+		refuse_table(group, member, slot,
+			     table->slot > slot ? table->slot : paxos_log_first(group->log) - 1);
+	else if (!err)
+		send_table(group, member, table, &retries);
 	spin_lock(&server->lock);
-	server->job[member].table = NULL;
+	server->job[member].table = false;
 	spin_unlock(&server->lock);
-	kvfree(job->table);
-	kvfree(encoded);
+	kvfree(table);
 }
 
 static void serve_work(struct work_struct *work)
@@ -331,7 +353,7 @@ static void serve_work(struct work_struct *work)
 	while (next_job(server, &member, &job)) {
 		wait_for_outbox(server);
 		if (job.table)
-			serve_table(group, member, &job);
+			serve_table(group, member, job.slot);
 		else
 			serve_slots(group, member, &job);
 	}

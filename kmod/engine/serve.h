@@ -20,7 +20,7 @@ struct paxos_serve_job {
 	u64 first, from;		/* the job's first slot, and the next one to be read */
 	u64 count;			/* slots still to be read; 0: none */
 	u32 bytes;			/* remaining budget; the read ends once it is used */
-	struct paxos_table *table;	/* table to advance to @slot and send; NULL: none */
+	bool table;			/* the table at @slot is to be sent */
 	u64 slot;
 };
 
