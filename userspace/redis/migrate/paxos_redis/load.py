@@ -9,7 +9,7 @@ from typing import Any
 import redis  # type: ignore[import]
 
 from . import scratch
-from .report import Failure, Progress
+from .report import Failure, Progress, message
 
 KEYS_PER_SCAN = 1000
 BATCH_BYTES = 1 << 20
@@ -51,11 +51,12 @@ def persist(action: Callable[[], Any]) -> Any:
         try:
             return action()
         except (redis.ConnectionError, redis.TimeoutError, redis.ResponseError) as error:
+            text = message(error)
             transient = not isinstance(error, (redis.ResponseError, redis.AuthenticationError))
-            if not (transient or str(error).startswith("TRYAGAIN")) or time.monotonic() > deadline:
+            if not (transient or text.startswith("TRYAGAIN")) or time.monotonic() > deadline:
                 raise
             if pause_s == FIRST_PAUSE_S:
-                print(f"retrying: {error}", file=sys.stderr)
+                print(f"retrying: {text}", file=sys.stderr)
             time.sleep(pause_s)
             pause_s *= 1.5
 

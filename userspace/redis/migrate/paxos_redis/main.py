@@ -12,7 +12,7 @@ from typing import Any
 import redis  # type: ignore[import]
 
 from . import load, scratch, snapshot
-from .report import Failure
+from .report import Failure, message
 
 SCHEMES = ("redis://", "rediss://", "unix://")
 
@@ -143,7 +143,7 @@ def main() -> int:
         with tempfile.TemporaryDirectory(prefix=".paxos-redis-", dir=parent) as work:
             print(arguments.run(arguments, pathlib.Path(work)))
     except (Failure, OSError, ValueError, redis.RedisError) as error:
-        print(f"paxos-redis: {error}", file=sys.stderr)
+        print(f"paxos-redis: {message(error)}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         print("paxos-redis: interrupted", file=sys.stderr)

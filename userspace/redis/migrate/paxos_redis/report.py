@@ -3,9 +3,16 @@
 import sys
 import time
 
+import redis  # type: ignore[import]
+
 
 class Failure(Exception):
     """An error whose message is meant for the user."""
+
+
+def message(error: Exception) -> str:
+    """The text of an error, with the code TRYAGAIN, which redis-py 6 turns into a class."""
+    return f"TRYAGAIN {error}" if isinstance(error, redis.exceptions.TryAgainError) else str(error)
 
 
 class Progress:
