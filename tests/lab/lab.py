@@ -269,7 +269,8 @@ class Guest:
             "-blockdev", f"driver=file,node-name=l{index},filename={log},cache.no-flush=on",
             "-blockdev", f"driver=blklogwrites,node-name=b{index},file=f{index},log=l{index},"
                          "log-super-update-interval=1,log-sector-size=512",
-            "-device", device.format(f"b{index}"),
+            # A merged request can have IOV_MAX vectors, and then fails when the log adds its own.
+            "-device", device.format(f"b{index}") + ",request-merging=off",
         ]
 
     def _pid(self):
