@@ -10,6 +10,11 @@ PATH=/selftests/bin:$PATH
 tests=0
 failures=0
 lib_tmp=${TMPDIR:-/tmp}
+# An ordinary user cannot replace the files that another user's run has left there.
+if [ $UID != 0 ]; then
+	lib_tmp+=/paxos-tests.$UID
+	mkdir -p "$lib_tmp" || exit 1
+fi
 
 # A program that the guest lacks fails its test, even in a pipe or behind a "!".
 not_found=$lib_tmp/not-found
