@@ -39,7 +39,7 @@ SCENARIOS = {
     "barriers": {"paxos": 3, "etcd": 3},
     "hogs": {"paxos": 3, "etcd": 2},
     "transfer": {"paxos": 7, "etcd": 5},
-    "stop": {"paxos": 5, "etcd": 3},
+    "stop": {"paxos": 5, "etcd": 9},
     "crash": {"paxos": 15, "etcd": 7},
     "locks": {"paxos": 9, "etcd": 9},
     "slow-link": {"paxos": 3, "etcd": 3},
