@@ -38,8 +38,8 @@ all_selftests_on() { # kernel
 	for parts in "$cluster_parts features $interface_parts teardown" "$realtime_parts"; do
 		selftests "$1" full 2700 "$parts" || status=1
 	done
-	for parts in "$protocol_parts" "$storage_parts" "$timing_parts networks" "$guard_parts" \
-		"$recovery_parts"; do
+	for parts in "$protocol_parts admin" "$storage_parts" "mtu $timing_parts networks" \
+		"$guard_parts" "$recovery_parts"; do
 		in_guest "$1" full 2700 "$parts" --virtual-time || status=1
 	done
 	lock_tests_on "$1" --virtual-time && in_guest "$1" full 600 locks-realtime && return $status

@@ -6,10 +6,9 @@
 add_tier check selftests 260 "Clusters, netlink, permissions, the kernel API, 10,000 hostile
 	messages and 2,000 datagrams. The guest has two CPUs and slub_debug."
 add_tier check storage 140 "Disks that fail, lose writes, have zeroed blocks or are mixed up."
-add_tier check protocol 170 "Modes, leader transfer, membership, full journals, trimming,
-	deduplication and repeated commands."
-add_tier check timing 105 "Message delays, priority, memory pressure, path MTUs, learners and
-	barriers."
+add_tier check protocol 170 "Modes, leader transfer, membership, full journals, trimming and
+	deduplication."
+add_tier check timing 105 "Message delays, priority, memory pressure, learners and barriers."
 add_tier check realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
 	gives for a stall."
 add_tier kernels,long debug 900 "The cluster tests, hostile input and the lock ioctls on the debug
@@ -18,8 +17,8 @@ add_tier kernels,long faults 1100 "Injected allocation and I/O failures on the d
 	failing starts; with LONG=1, 18."
 add_tier lab selftests-long 380 "Floods and tampering, terminal screens, 1,000 proposers, a slow
 	reader and hostile input. Size: 10,000 messages; with LONG=1, a million."
-add_tier lab protocol-long 440 "Bad links, NAT, two networks, inspect, stale disks, salvage and hung
-	disks."
+add_tier lab protocol-long 440 "Bad links, path MTUs, NAT, two networks, repeated commands, inspect,
+	stale disks, salvage and hung disks."
 add_tier lab guards 240 "The guards of the quorum, of a node's files and of a tie-breaker's copy.
 	Corrupt records, and cloned VMs."
 add_tier lab bounds 310 "The limits of paxos(4) on the memory and CPU time that local users can
@@ -63,10 +62,10 @@ interface_parts="config netlink gid examples swarm follow"
 realtime_parts="load keys flushes sleep why"
 
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
-protocol_parts="modes transfer members full trim sessions admin"
+protocol_parts="modes transfer members full trim sessions"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
 storage_parts="disks flakey blocks"
-timing_parts="mtu learner barrier"
+timing_parts="learner barrier"
 guard_parts="rot clone safeguards"
 recovery_parts="recovery addresses claims channels health handover routes"
 
