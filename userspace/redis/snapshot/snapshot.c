@@ -177,11 +177,13 @@ static int load(struct redis_io *io, int version, int when)
 	return REDIS_OK;
 }
 
+/* Only a restart changes the setting, and reading it is a command that the slow log shows. */
 const char *snapshot_file(void)
 {
 	static char name[256];
 
-	call_setting("dbfilename", name, sizeof(name));
+	if (!name[0])
+		call_setting("dbfilename", name, sizeof(name));
 	return name;
 }
 
@@ -238,13 +240,7 @@ bool snapshot_has_tail(void)
 
 bool snapshot_missing(void)
 {
-	static const char *file;
-
-	/* Reading the setting takes a command, so try its previous value first. */
-	if (!durable.slot || (file && !access(file, F_OK)))
-		return false;
-	file = snapshot_file();
-	return access(file, F_OK) && errno == ENOENT;
+	return durable.slot && access(snapshot_file(), F_OK) && errno == ENOENT;
 }
 
 /* Links @file to an unused name, which is returned in @name. */
