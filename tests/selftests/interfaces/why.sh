@@ -134,12 +134,6 @@ no_route() {
 	is_well 1 && return $status
 }
 
-# If the guest is starved of CPU time, the warning about a busy host is true for a minute.
-healthy_unless_late() { # node
-	refuses 0 "is healthy" px "$1" status kv --check ||
-		refuses 4 "too busy for its timeouts" px "$1" status kv --check
-}
-
 # Short datagrams get through to host 4, those with a longer value do not.  Its node is a learner,
 # because a voter's link is surveyed, and its reason would become bad-link (see links.sh).
 long_ones_get_lost() {
@@ -154,7 +148,7 @@ long_ones_get_lost() {
 	head -c 3000 /dev/urandom >/tmp/long
 	px 1 -t 30 propose kv --file /tmp/long && comes_true 60 tells 4 "behind, and not catching up" &&
 		refuses 4 "not catching up" px 4 status kv --check &&
-		comes_true 60 healthy_unless_late 1
+		comes_true 60 refuses 0 "is healthy" px 1 status kv --check
 	status=$?
 	tc qdisc del dev v4 root
 	px 4 -t 30 wait kv chosen "$(chosen 1)" && is_well 4 && px 1 -t 30 member remove kv 9 &&
@@ -233,8 +227,6 @@ stands_still() {
 # Three turns that come 0.8 s late, with an election timeout of a second.
 comes_late() {
 	local fair status
-	# A restart resets the count of late ticks, which earlier stalls have raised.
-	stop_node 1 && start_node 1 3 && is_well 1 || return
 	px 1 status kv | grep "too busy" && return 1
 	if [ -e $fair_share ]; then
 		fair=$(cat $fair_share)
