@@ -7,6 +7,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include <paxos/lost.h>
+
 #include "../clock.h"
 #include "state.h"
 
@@ -14,10 +16,6 @@
 #define PULL_US 250000		/* the same for slots that are slow to apply */
 #define SOLO_SLOTS 8		/* own ones in a row, after which notifications are turned off */
 #define SOLO_US 5000		/* without a slot, after which they are turned on again */
-
-/* A no-op with these replaces a missing slot: see salvage in paxosctl-disk(8). */
-#define MISSING_ORIGIN PAXOS_NODE_ID_MAX
-#define MISSING_BALLOT (1 << 16 | 1)
 
 struct scan {
 	struct session *session;
@@ -46,8 +44,7 @@ static int take_entry(void *context, const struct ipc_entry *entry)
 	if (entry->slot != scan->next)
 		return entry->slot > scan->next ? -EAGAIN : 0;
 	scan->next++;
-	if (scan->missing && entry->type == PAXOS_ENTRY_NOOP && entry->origin == MISSING_ORIGIN &&
-	    entry->ballot == MISSING_BALLOT)
+	if (scan->missing && paxos_slot_is_lost(entry->type, entry->origin, entry->ballot))
 		scan->missing(scan->session->options.context, entry->slot);
 	error = scan->visit(scan->context, entry->slot,
 			    entry->type == PAXOS_ENTRY_VALUE ? entry->value : NULL,

@@ -27,6 +27,7 @@
 #include <string.h>
 
 #include "merge.h"
+#include "../../../include/paxos/lost.h"
 #include "rescue.h"
 
 /* The state of one merge_run(). */
@@ -325,7 +326,7 @@ static void note_missing(struct merge *merge, uint64_t first, uint64_t last)
  */
 static struct paxos_entry placeholder(const struct run *run)
 {
-	struct paxos_entry entry = { .type = PAXOS_ENTRY_NOOP, .id.origin = MISSING_ORIGIN };
+	struct paxos_entry entry = { .type = PAXOS_ENTRY_NOOP, .id.origin = PAXOS_LOST_ORIGIN };
 	uint32_t version = run->merge->version;
 
 	/* A salvage also raises the version to 2. */
@@ -382,7 +383,7 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 		merge->identical = slot;
 	paxos_table_apply(&run->table, &entry, &first);
 	if (verdict == VERDICT_MISSING)
-		ballot = MISSING_BALLOT;
+		ballot = PAXOS_LOST_BALLOT;
 	else
 		ballot = best ? best->ballot : merge->promised;
 	return sink ? sink->entry(sink, slot, ballot, &entry) : EXIT_DONE;

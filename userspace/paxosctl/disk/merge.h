@@ -6,13 +6,6 @@
 #include "survey.h"
 #include "../../../kmod/core/format/ballot.h"
 
-/*
- * Readers recognize a missing slot as a no-op with this origin and ballot.  No other no-op has
- * both, because a no-op's ballot is at least the first one of its origin.
- */
-#define MISSING_ORIGIN	PAXOS_NODE_ID_MAX
-#define MISSING_BALLOT	paxos_ballot(1, 1)
-
 struct slot_range {
 	uint64_t first, last;
 };

@@ -18,7 +18,7 @@
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
-#include "../disk/merge.h"
+#include "../../../include/paxos/lost.h"
 
 #define POLL_MS 1000		/* between looks without news: a restart makes none */
 #define RETRY_MS 50
@@ -64,8 +64,7 @@ static const char *type_name(unsigned int type)
 /* Does this no-op replace a slot that a salvage could not recover? */
 static bool is_lost(const struct ipc_entry *entry)
 {
-	return entry->type == PAXOS_ENTRY_NOOP && entry->origin == MISSING_ORIGIN &&
-	       entry->ballot == MISSING_BALLOT;
+	return paxos_slot_is_lost(entry->type, entry->origin, entry->ballot);
 }
 
 static void print_json_entry(const struct ipc_entry *entry)
