@@ -5,6 +5,7 @@
  * A checkpoint is identified by its base, size and digest, not by its writer.  Its parts may be
  * chosen in any order, and any node with the same bytes may supply the missing ones.
  */
+#include "../core/state/slots.h"
 #include "sm.h"
 
 #define PARTS_FLIGHT_MAX	32u
@@ -26,12 +27,6 @@ static u32 prefix_of(const struct sm *sm)
 	return sm_is_raw(sm) ? 0 : sizeof(sm->writers);
 }
 
-static u64 mix(u64 hash)
-{
-	hash = (hash ^ hash >> 32) * 0x9e3779b97f4a7c15ull;
-	return hash ^ hash >> 29;
-}
-
 /*
  * The parts of different checkpoints must never be mixed.  A CRC would not prevent that, because it
  * is the same for all states of one size that end with a CRC of their own.
@@ -43,11 +38,11 @@ u32 sm_digest(const u8 *data, u32 length)
 
 	for (; length >= sizeof(word); length -= sizeof(word), data += sizeof(word)) {
 		memcpy(&word, data, sizeof(word));
-		hash = mix(hash ^ le64_to_cpu(word));
+		hash = sm_mix(hash ^ le64_to_cpu(word));
 	}
 	while (length--)
-		hash = mix(hash ^ *data++);
-	return mix(hash);
+		hash = sm_mix(hash ^ *data++);
+	return sm_mix(hash);
 }
 
 static u64 contents_of(const struct sm_checkpoint *checkpoint)
@@ -114,6 +109,23 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 	return true;
 }
 
+static_assert(SM_HISTORY >= PAXOS_AHEAD, "the history covers a node's undecided slots");
+
+/*
+ * May @checkpoint hold other updates than this machine has applied through slot @base?  A salvage
+ * can change a slot, but keep a later checkpoint.  It marks the slot as lost unless that was
+ * undecided on its disks, in which case the checkpoint follows within PAXOS_AHEAD slots.
+ */
+static bool differs(const struct sm *sm, const u8 *checkpoint, u64 base)
+{
+	__le64 saved;
+
+	if (sm->slot - base >= SM_HISTORY)
+		return sm->history.lost > sm->checkpoints.newest.base;
+	memcpy(&saved, checkpoint + offsetof(struct sm_writers, history), sizeof(saved));
+	return sm->history.digest[base % SM_HISTORY] != (u32)le64_to_cpu(saved);
+}
+
 /* @writer has added a part.  Several machines may have begun at once, and only one continues. */
 static void compete(struct sm *sm, u32 writer)
 {
@@ -162,7 +174,7 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 		if (sm->restoring)
 			memcpy(c->buffer + index * SM_PART_BYTES, data, length);
 		else if (!index && !sm_is_raw(sm))
-			c->differs = sm_updates_differ(sm, data, of->base);
+			c->differs = differs(sm, data, of->base);
 	}
 	if (c->missing || (sm->restoring && sm_digest(c->buffer, of->size) != of->digest))
 		return true;

@@ -44,6 +44,7 @@ struct sm_header {
 
 /* The id of each node's last batch, most recent first.  A checkpoint is this and then the state. */
 struct sm_writers {
+	__le64 history;		/* a digest of the ids and slots of all applied batches */
 	__le64 evicted;		/* stands for the id of any node that is not listed */
 	__le64 id[SM_WRITERS];
 	__le16 node[SM_WRITERS];

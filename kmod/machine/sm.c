@@ -63,6 +63,12 @@ void sm_search(struct sm *sm, u64 first)
 	sm_checkpoints_forget(sm);
 }
 
+/* A salvage has marked slot @sm->next as lost.  sm_apply() must follow, as for any no-op. */
+void sm_lost(struct sm *sm)
+{
+	sm->history.lost = sm->next;
+}
+
 /* Slot @sm->next has been trimmed, and the log now begins at @first. */
 void sm_trimmed(struct sm *sm, u64 first)
 {
@@ -154,6 +160,8 @@ bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 		sm->slot = sm->next;
 		sm->cost += sm_cost(length);
 	}
+	if (!sm->restoring)
+		sm->history.digest[sm->slot % SM_HISTORY] = le64_to_cpu(sm->writers.history);
 	sm->next = (sm->restoring ? sm->next : sm->slot) + 1;
 	return true;
 }

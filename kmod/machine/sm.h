@@ -15,6 +15,7 @@
 
 #define SM_RETRY_MS	100u
 #define SM_PARTS_MAX	(PAXOS_STATE_BYTES_MAX / SM_PART_BYTES + 2)
+#define SM_HISTORY	1024u
 
 enum sm_lane { SM_LANE_UPDATES, SM_LANE_PARTS, SM_LANE_BARRIER, SM_LANES };
 
@@ -80,6 +81,12 @@ struct sm_checkpoints {
 	u8 *buffer;			/* sm_buffer_size() */
 };
 
+/* For detecting a checkpoint that contradicts the slots before it. */
+struct sm_history {
+	u32 digest[SM_HISTORY];		/* sm_writers.history after each of the last slots */
+	u64 lost;			/* the last slot that a salvage has marked as lost, or 0 */
+};
+
 /* The conclusions from the last view. */
 struct sm_space {
 	u64 size;			/* usable bytes of the smallest journal that counts, or 0 */
@@ -113,7 +120,7 @@ struct sm {
 	int error;			/* why slot @next was not applied */
 	enum sm_fault fault;
 	struct sm_writers writers;
-	u64 written[SM_WRITERS];	/* the slot of each id there; 0: it is from a checkpoint */
+	struct sm_history history;
 
 	struct sm_view view;		/* without members while detached */
 	struct sm_space space;
@@ -188,6 +195,12 @@ static inline u64 sm_cost(u32 length)
 	return 4096 + length + length / 16 + port_min(length, 4096);
 }
 
+static inline u64 sm_mix(u64 hash)
+{
+	hash = (hash ^ hash >> 32) * 0x9e3779b97f4a7c15ull;
+	return hash ^ hash >> 29;
+}
+
 static inline size_t sm_buffer_size(const struct paxos_machine_ops *ops)
 {
 	return sizeof(struct sm_writers) + ops->state_max;
@@ -202,6 +215,7 @@ void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 
 void sm_look(struct sm *sm, const struct sm_view *view);
 void sm_detach(struct sm *sm);
 bool sm_apply(struct sm *sm, const u8 *value, u32 length);
+void sm_lost(struct sm *sm);
 void sm_trimmed(struct sm *sm, u64 first);
 bool sm_fail(struct sm *sm, enum sm_fault fault, int error);
 bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request);
@@ -217,7 +231,6 @@ void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_hea
 bool sm_updates_are_valid(const u8 *data, u32 length);
 bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length);
 __le64 sm_updates_last_id(const struct sm *sm);
-bool sm_updates_differ(const struct sm *sm, const u8 *checkpoint, u64 base);
 void sm_updates_restored(struct sm *sm, __le64 known);
 bool sm_updates_next(struct sm *sm, struct sm_request *request);
 bool sm_part_is_valid(const struct sm_header *header, u32 length);

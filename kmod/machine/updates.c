@@ -88,9 +88,8 @@ static __le64 last_id(const struct sm_writers *writers, u16 node)
 }
 
 /* A node's last id never returns to an earlier value, not even when the node is evicted. */
-static void set_last_id(struct sm *sm, u16 node, __le64 id)
+static void set_last_id(struct sm_writers *writers, u16 node, __le64 id)
 {
-	struct sm_writers *writers = &sm->writers;
 	u32 i = find_writer(writers, node);
 
 	if (i == SM_WRITERS)
@@ -98,33 +97,9 @@ static void set_last_id(struct sm *sm, u16 node, __le64 id)
 	for (; i; i--) {
 		writers->id[i] = writers->id[i - 1];
 		writers->node[i] = writers->node[i - 1];
-		sm->written[i] = sm->written[i - 1];
 	}
 	writers->id[0] = id;
 	writers->node[0] = cpu_to_le16(node);
-	sm->written[0] = sm->next;
-}
-
-/*
- * Does @checkpoint hold other batches than this machine has applied through slot @base?  That
- * happens if a salvage has lost a slot, but has kept a later checkpoint.  The lost batch's
- * successors are skipped too, so its writer's id has not changed since.
- */
-bool sm_updates_differ(const struct sm *sm, const u8 *checkpoint, u64 base)
-{
-	const struct sm_writers *own = &sm->writers;
-	struct sm_writers saved;
-	u32 i;
-
-	memcpy(&saved, checkpoint, sizeof(saved));
-	for (i = 0; i < SM_WRITERS; i++) {
-		if (own->node[i] && sm->written[i] <= base &&
-		    own->id[i] != last_id(&saved, le16_to_cpu(own->node[i])))
-			return true;
-		if (saved.node[i] && !last_id(own, le16_to_cpu(saved.node[i])))
-			return true;
-	}
-	return false;
 }
 
 /* The end of this machine's unacknowledged batch with @id, or 0 if it has none. */
@@ -183,7 +158,9 @@ bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *d
 				  length_at(data + sm->offset), own))
 			return false;
 	sm->offset = 0;
-	set_last_id(sm, node, header->id);
+	set_last_id(&sm->writers, node, header->id);
+	sm->writers.history = cpu_to_le64(sm_mix(le64_to_cpu(sm->writers.history ^ header->id)) +
+					  sm->next);
 	acknowledge(sm, own);
 	return true;
 }
@@ -215,7 +192,6 @@ void sm_updates_restored(struct sm *sm, __le64 known)
 	const struct sm_updates *u = &sm->updates;
 
 	sm->offset = 0;
-	memset(sm->written, 0, sizeof(sm->written));
 	if (u->doubt <= u->acked)
 		return;
 	if ((sm->writers.evicted && find_writer(&sm->writers, u->node) == SM_WRITERS) ||

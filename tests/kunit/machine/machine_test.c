@@ -30,11 +30,13 @@ static struct bench {
 	u64 now_ms;
 	u32 opens, requests, top;
 	struct sm_request request[ENTRIES_MAX];
-	const struct sm_request *log[ENTRIES_MAX];
+	const struct sm_request *log[ENTRIES_MAX + SM_HISTORY];
 	u8 scratch[PAXOS_VALUE_MAX];
 } *bench;
 
 static struct host *a, *b;
+/* Slots without a value.  A salvage has marked the second as lost. */
+static struct sm_request noop, marked;
 
 static void choose(struct host *host, const struct sm_request *entry);
 
@@ -106,6 +108,8 @@ static const struct paxos_machine_info *follow(struct host *host)
 	sm_look(&host->sm, &host->view);
 	while (host->sm.next <= bench->top) {
 		entry = bench->log[host->sm.next];
+		if (entry == &marked)
+			sm_lost(&host->sm);
 		if (!sm_apply(&host->sm, entry->value, entry->length))
 			break;
 	}
@@ -193,9 +197,10 @@ static void entries_keep_their_bytes(struct kunit *test)
 		"\xd3\xca\x55\xae\1\2\0\0"		/* magic, version, type, index */
 		"\2\0\0\0\0\0\0\0"			/* base */
 		"\x3d\x20\0\0\0\0\0\0"			/* cost */
-		"\x3f\x02\x01\0"			/* size */
-		"\x97\x55\xc7\x0f"			/* digest */
+		"\x47\x02\x01\0"			/* size */
+		"\x01\x0e\x11\x2c"			/* digest */
 		"\0\x77\x66\x55"			/* writer */
+		"\xc5\xb6\xa6\x63\xf0\x64\x03\xa8"	/* history */
 		"\0\0\0\0\0\0\0\0"			/* evicted */
 		"\x06\x77\x66\x55\x44\x33\x22\x11";	/* the first id */
 
@@ -440,8 +445,6 @@ static void a_new_node_repeats_its_lost_update(struct kunit *test)
 /* A salvage loses host a's update @lost, but keeps a checkpoint.  Host b reads that log. */
 static void salvage_without(u32 lost)
 {
-	static const struct sm_request noop;
-
 	choose(a, batch(a, "x"));
 	choose(a, batch(a, "y"));
 	choose(a, batch(a, "z"));
@@ -473,19 +476,62 @@ static void a_restart_does_not_cancel_that_restore(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
 }
 
-static void later_updates_cause_no_restore(struct kunit *test)
+/* Host a saves a checkpoint.  An update and @noops other slots are chosen before its parts. */
+static void checkpoint_after(u32 noops)
 {
 	const struct sm_request *part;
 
-	choose(a, batch(a, "x"));
 	want_checkpoint();
 	part = proposal(a);
-	choose(a, batch(a, "y"));
+	choose(a, batch(a, "!"));
+	while (noops--)
+		choose(NULL, &noop);
 	choose(a, part);
-	KUNIT_EXPECT_EQ(test, drain(a), 2);
+	choose(a, proposal(a));
+	choose(a, proposal(a));
+}
+
+/* A salvage replaces the first of two copies of a batch with @gap, which reorders the updates. */
+static void salvage_a_repeat(const struct sm_request *gap, u32 noops)
+{
+	const struct sm_request *repeated = batch(a, "x");
+
+	choose(a, repeated);
+	choose(b, batch(b, "y"));
+	choose(NULL, repeated);
+	checkpoint_after(noops);
+	bench->log[2] = gap;
+	open_as(b, 2);
+	KUNIT_EXPECT_STREQ(bench->test, text_of(b), "xy!");
+}
+
+static void a_checkpoint_restores_the_order(struct kunit *test)
+{
+	salvage_a_repeat(&noop, SM_HISTORY - 2);
+}
+
+static void a_late_checkpoint_restores_the_order(struct kunit *test)
+{
+	salvage_a_repeat(&marked, SM_HISTORY - 1);
+}
+
+static void expect_no_restore(u32 noops)
+{
+	choose(a, batch(a, "x"));
+	checkpoint_after(noops);
 	b->error = -EIO;
-	KUNIT_EXPECT_EQ(test, follow(b)->error, 0);
-	KUNIT_EXPECT_EQ(test, b->sm.checkpoints.newest.base, 2ull);
+	KUNIT_EXPECT_EQ(bench->test, follow(b)->error, 0);
+	KUNIT_EXPECT_EQ(bench->test, b->sm.checkpoints.newest.base, 2ull);
+}
+
+static void later_updates_cause_no_restore(struct kunit *test)
+{
+	expect_no_restore(SM_HISTORY - 2);
+}
+
+static void a_late_checkpoint_causes_no_restore(struct kunit *test)
+{
+	expect_no_restore(SM_HISTORY - 1);
 }
 
 /* Host a fails after one part.  Returns the number of parts that host b then writes. */
@@ -684,7 +730,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_checkpoint_restores_a_lost_slot),
 	KUNIT_CASE(a_checkpoint_restores_a_lost_writer),
 	KUNIT_CASE(a_restart_does_not_cancel_that_restore),
+	KUNIT_CASE(a_checkpoint_restores_the_order),
+	KUNIT_CASE(a_late_checkpoint_restores_the_order),
 	KUNIT_CASE(later_updates_cause_no_restore),
+	KUNIT_CASE(a_late_checkpoint_causes_no_restore),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
