@@ -20,8 +20,8 @@ launch() { # node [command...]: starts its server, by that command
 	at "$node" setpriv-full --reuid 65534 --regid $redis_users --clear-groups "$@" \
 		redis-server --port 6379 --bind 0.0.0.0 --protected-mode no --save "" --dir "$home" \
 		--pidfile "$home/pid" --logfile "$home/log" --daemonize yes \
-		--enable-debug-command yes --loadmodule $redis_module kv keep $keep pipelines 6380 \
-		${trusted:+trust-snapshot "$trusted"} ${redis_arguments-}
+		--enable-debug-command yes --loadmodule $redis_module kv ${keep:+keep $keep} \
+		pipelines 6380 ${trusted:+trust-snapshot "$trusted"} ${redis_arguments-}
 }
 
 has_loaded() { rc "$1" ping | grep -E '^(PONG|MASTERDOWN)'; } # node

@@ -60,9 +60,10 @@ survivor_keeps_data() {
 		salvage_first && serve 1 && has_count 1 25 && counts 1 1 26
 }
 
-newcomer_gets_data() {
+newcomer_gets_data() { # count
 	join_node 4 4 1 && serve 4 && px 1 -t 60 member add kv 4 "$(address 4)" &&
-		has_count 4 26 && counts 4 1 27 && kill_server 4 && serve 4 && has_count 4 27
+		has_count 4 "$1" && counts 4 1 $(($1 + 1)) && kill_server 4 && serve 4 &&
+		has_count 4 $(($1 + 1))
 }
 
 salvaged_under_server() {
@@ -77,7 +78,7 @@ adopts_newer_snapshot() {
 		counts 2 5 10 && saved 2 && slot=$(about 2 saved) && kill_server 2 && stop_node 2 &&
 		stop_node 3 && salvage_disk && mkdir /tmp/redis1 && cp /tmp/redis2/dump.rdb /tmp/redis1 &&
 		launch 1 && redis_logged 1 "slot $slot has writes that the salvaged log lacks" &&
-		values 1 $((slot - $(chosen 1))) && trusted=$slot serve 1 &&
+		values 1 $((slot - $(chosen 1))) && keep='' trusted=$slot serve 1 &&
 		comes_true 20 trimmed_past 1 "$slot" && kill_server 1 && serve 1 && counts 1 1 11
 }
 
@@ -161,13 +162,14 @@ ok "running servers survive a reload of the kernel module" survives_module_reloa
 
 begin_redis "salvage"
 ok "the survivor keeps its data" survivor_keeps_data
-ok "a host that joins later gets the data" newcomer_gets_data
+ok "a host that joins later gets the data" newcomer_gets_data 26
 
 begin_redis "salvage under a running server"
 ok "the server continues, and restarts from its snapshot" salvaged_under_server
 
 begin_redis "salvage of a disk that is older than the snapshot"
 ok "the snapshot is refused until the operator adopts it" adopts_newer_snapshot
+ok "a host that joins gets the adopted data" newcomer_gets_data 11
 
 begin_redis "divergence and imports, with other members"
 ok "a host that has replaced another is checked and repaired" repairs_newcomer
