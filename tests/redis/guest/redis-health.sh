@@ -67,12 +67,18 @@ propose_crash() {
 }
 
 both_crash() { comes_true 30 is_gone "$(pid_of 1)" && comes_true 30 is_gone "$(pid_of 2)"; }
-advised_skip() { px 3 status kv | grep -o 'skip-entry [0-9]*\.1' | sort -u | grep .; }
+advised_skip() { px 3 status kv | grep -o 'skip-entry [0-9]*\.1-[0-9]*' | sort -u | grep .; }
 crashed_again() { [ "$(grep -c 'crashed by signal' "/tmp/redis$1/log")" = 2 ]; } # node
 
 crash_is_named() {
 	propose_crash && both_crash && launch 1 && launch 2 && comes_true 30 crashed_again 1 &&
 		comes_true 30 crashed_again 2 && both_crash && comes_true 30 advised_skip
+}
+
+typo_is_refused() {
+	local redis_arguments
+	redis_arguments=$(advised_skip | sed 's/\.1-/.2-/') && launch 1 &&
+		redis_logged 1 "is mistyped" && comes_true 10 is_gone "$(pid_of 1)"
 }
 
 advice_revives_the_group() {
@@ -84,6 +90,7 @@ begin_redis "two servers and a tie-breaker"
 ok "the new group gets the current rules" eval 'servers="1 2" && group_for_servers && serve_all &&
 	comes_true 20 is 4 about 1 rules_version && writes 1'
 ok "status names an entry that crashes both servers" crash_is_named
+ok "a mistyped position is refused" typo_is_refused
 ok "its advice revives them" advice_revives_the_group
 begin_redis "cleanup"
 rm -f /tmp/large.img

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "../../lib/log/reporter.h"
+#include "../../lib/log/skip.h"
 #include "../status/why.h"
 #include "advice.h"
 #include "application.h"
@@ -36,9 +37,8 @@ static void advise_entry(json_t *list, const struct application *app, const stru
 		return;
 	}
 	say(list, "Redis on node %u has stopped in entry %" PRIu64 ".%" PRIu32
-	    ": only if every server crashes there at each start, add the module argument \"skip-entry %"
-	    PRIu64 ".%" PRIu32 "\" on all hosts, and start the servers",
-	    failed->node, slot, value, slot, value);
+	    ": only if every server crashes there at each start, add the module argument \"%s %s\" on all hosts, and start the servers",
+	    failed->node, slot, value, SKIP_ENTRY, skip_value(SKIP_ENTRY, slot, value).text);
 }
 
 static void advise_replica(json_t *list, const struct ipc_status *status,

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../lib/log/skip.h"
 #include "../clients/command.h"
 #include "../log/run.h"
 #include "../server/call.h"
@@ -27,13 +28,31 @@ static struct {
 	unsigned int skips;
 } stuck;
 
+static bool parse(const char *name, const char *text, struct position *position)
+{
+	int length;
+
+	if (sscanf(text, "%llu.%u%n", &position->slot, &position->number, &length) != 2)
+		return false;
+	/* Version 0.3.0 has this argument without check digits. */
+	if (position->unit == STUCK_SCRIPT && !text[length])
+		return !text[strspn(text, "0123456789.")];
+	return !strcmp(text, skip_value(name, position->slot, position->number).text);
+}
+
 bool stuck_skip(enum stuck_unit unit, const char *text)
 {
+	const char *name = unit == STUCK_SCRIPT ? SKIP_SCRIPT : SKIP_ENTRY;
 	struct position position = { .unit = unit };
-	char rest;
 
-	if (stuck.skips == SKIPS_MAX || text[strspn(text, "0123456789.")] ||
-	    sscanf(text, "%llu.%u%c", &position.slot, &position.number, &rest) != 2)
+	if (!parse(name, text, &position)) {
+		redis.log(NULL, "warning",
+			  "paxos: \"%s %s\" is mistyped or incomplete: copy the whole argument from another host, or from %s",
+			  name, text,
+			  unit == STUCK_SCRIPT ? "the reply to SCRIPT KILL" : "paxosctl status");
+		return false;
+	}
+	if (stuck.skips == SKIPS_MAX)
 		return false;
 	stuck.skip[stuck.skips++] = position;
 	return true;
@@ -69,9 +88,14 @@ void stuck_note(struct redis_filter *filter)
 
 static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
+	struct skip_value value = skip_value(SKIP_SCRIPT, stuck.script.slot, stuck.script.number);
+
+	/* A host may still have version 0.3.0, which refuses check digits. */
+	if (run.rules < 4)
+		value.text[strcspn(value.text, "-")] = '\0';
 	return answer_errorf(ctx,
-			     "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
-			     stuck.script.slot, stuck.script.number);
+			     "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument %s %s (see paxos-redis(7))",
+			     SKIP_SCRIPT, value.text);
 }
 
 /* SCRIPT KILL or FUNCTION KILL during a script.  A read-only script runs here alone. */

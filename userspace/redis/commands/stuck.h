@@ -12,7 +12,7 @@ enum stuck_unit {
 	STUCK_SCRIPT,		/* skip-script */
 };
 
-/* Takes the value of a module argument.  False if it is malformed. */
+/* Takes the value of a module argument.  False if it is malformed or mistyped. */
 bool stuck_skip(enum stuck_unit unit, const char *position);
 /* The first operation of this slot, from @number on, that is to be skipped; or UINT32_MAX. */
 uint32_t stuck_next_operation(uint32_t number);
