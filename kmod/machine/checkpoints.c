@@ -105,6 +105,7 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 	sm->cost = checkpoint->cost;
 	sm->freed = checkpoint->cost;
 	sm->restoring = 0;
+	sm->history.overruled = 0;
 	sm_updates_restored(sm, known);
 	return true;
 }
@@ -114,14 +115,15 @@ static_assert(SM_HISTORY >= PAXOS_AHEAD, "the history covers a node's undecided 
 /*
  * May @checkpoint hold other updates than this machine has applied through slot @base?  A salvage
  * can change a slot, but keep a later checkpoint.  It marks the slot as lost unless that was
- * undecided on its disks, in which case the checkpoint follows within PAXOS_AHEAD slots.
+ * undecided on its disks, in which case the checkpoint follows within PAXOS_AHEAD slots.  A
+ * checkpoint after a confirmed barrier is newer than any salvage.
  */
 static bool differs(const struct sm *sm, const u8 *checkpoint, u64 base)
 {
 	__le64 saved;
 
 	if (sm->slot - base >= SM_HISTORY)
-		return sm->history.lost > sm->checkpoints.newest.base;
+		return sm->history.lost && !sm->confirmed.began_ms;
 	memcpy(&saved, checkpoint + offsetof(struct sm_writers, history), sizeof(saved));
 	return sm->history.digest[base % SM_HISTORY] != (u32)le64_to_cpu(saved);
 }
@@ -182,6 +184,7 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 		return false;
 	/* Other hosts will begin with this checkpoint, so it overrules the slots before it. */
 	if (c->differs) {
+		sm->history.overruled = sm->next;
 		sm->slot = of->base;
 		sm_search(sm, of->base + 1);
 		return true;

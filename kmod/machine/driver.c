@@ -269,7 +269,7 @@ static void attach(struct paxos_machine *machine)
 /* Does @log contain everything that was applied?  A salvaged log may. */
 static bool continues(const struct paxos_machine *machine, const struct paxos_log_identity *log)
 {
-	u64 slot = machine->sm.slot + !!machine->sm.offset;
+	u64 slot = sm_depends_on(&machine->sm);
 	unsigned int i;
 
 	for (i = 0; i < log->ancestors; i++)

@@ -66,7 +66,7 @@ void sm_search(struct sm *sm, u64 first)
 /* A salvage has marked slot @sm->next as lost.  sm_apply() must follow, as for any no-op. */
 void sm_lost(struct sm *sm)
 {
-	sm->history.lost = sm->next;
+	sm->history.lost = true;
 }
 
 /* Slot @sm->next has been trimmed, and the log now begins at @first. */

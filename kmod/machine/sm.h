@@ -84,7 +84,8 @@ struct sm_checkpoints {
 /* For detecting a checkpoint that contradicts the slots before it. */
 struct sm_history {
 	u32 digest[SM_HISTORY];		/* sm_writers.history after each of the last slots */
-	u64 lost;			/* the last slot that a salvage has marked as lost, or 0 */
+	bool lost;			/* a salvage has marked a slot as lost */
+	u64 overruled;			/* the end of a checkpoint that must be restored, or 0 */
 };
 
 /* The conclusions from the last view. */
@@ -159,6 +160,12 @@ static inline bool sm_works(const struct sm *sm)
 
 	return sm->view.members && !sm_is_halted(sm) &&
 	       (!sm_is_raw(sm) || sm->used || (searched && !sm->stray));
+}
+
+/* The machine can continue only with a log that is unchanged through this slot. */
+static inline u64 sm_depends_on(const struct sm *sm)
+{
+	return port_max(sm->slot + !!sm->offset, sm->history.overruled);
 }
 
 /* Has every request of @lane been answered, and has the log been applied that far? */

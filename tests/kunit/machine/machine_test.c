@@ -472,6 +472,8 @@ static void a_restart_does_not_cancel_that_restore(struct kunit *test)
 	b->error = -ENOMEM;
 	KUNIT_EXPECT_STREQ(test, text_of(b), "x");
 	sm_detach(&b->sm);
+	/* A second salvage must not take the checkpoint away. */
+	KUNIT_EXPECT_EQ(test, sm_depends_on(&b->sm), a->sm.checkpoints.newest.slot);
 	b->error = 0;
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
 }
@@ -513,6 +515,34 @@ static void a_checkpoint_restores_the_order(struct kunit *test)
 static void a_late_checkpoint_restores_the_order(struct kunit *test)
 {
 	salvage_a_repeat(&marked, SM_HISTORY - 1);
+}
+
+/* The core no longer discards the duplicate of a lost proposal, even after a checkpoint. */
+static void a_lost_slot_affects_a_second_checkpoint(struct kunit *test)
+{
+	const struct sm_request *first = batch(b, "x"), *overtaking = batch(b, "y");
+	u32 duplicate;
+
+	choose(NULL, overtaking);
+	choose(NULL, first);
+	want_checkpoint();
+	KUNIT_ASSERT_EQ(test, drain(a), 3);
+	choose(NULL, &noop);
+	duplicate = bench->top;
+	checkpoint_after(SM_HISTORY);
+	bench->log[2] = &marked;
+	bench->log[duplicate] = overtaking;
+	open_as(b, 2);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "x!");
+}
+
+static void a_checkpoint_after_the_salvage_causes_no_restore(struct kunit *test)
+{
+	choose(NULL, &marked);
+	KUNIT_EXPECT_EQ(test, drain(b), 0);
+	checkpoint_after(SM_HISTORY);
+	b->error = -EIO;
+	KUNIT_EXPECT_EQ(test, follow(b)->error, 0);
 }
 
 static void expect_no_restore(u32 noops)
@@ -732,6 +762,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_restart_does_not_cancel_that_restore),
 	KUNIT_CASE(a_checkpoint_restores_the_order),
 	KUNIT_CASE(a_late_checkpoint_restores_the_order),
+	KUNIT_CASE(a_lost_slot_affects_a_second_checkpoint),
+	KUNIT_CASE(a_checkpoint_after_the_salvage_causes_no_restore),
 	KUNIT_CASE(later_updates_cause_no_restore),
 	KUNIT_CASE(a_late_checkpoint_causes_no_restore),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
