@@ -12,6 +12,7 @@
 
 #include "../../lib/log/batch.h"
 #include "../../lib/log/reporter.h"
+#include "../../lib/log/skip.h"
 #include "../clients/access.h"
 #include "../clients/denial.h"
 #include "../server/call.h"
@@ -140,8 +141,8 @@ static void run_operation(struct client *client, struct reader *reader)
 
 static void skip_operation(struct client *client, uint32_t number)
 {
-	redis.log(call_ctx, "warning", "paxos: skipped entry %llu.%u as configured",
-		  (unsigned long long)run.slot, number);
+	redis.log(call_ctx, "warning", "paxos: skipped entry %s as configured",
+		  skip_value(SKIP_ENTRY, run.slot, number).text);
 	client_refuse(client, "ERR paxos: the administrator skipped this command");
 }
 
