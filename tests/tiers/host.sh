@@ -17,7 +17,8 @@ add_tier test,check harness 20 "The power-cut model, the package lists, the coun
 	mutants' runner, and the selftests' assertions."
 add_tier check simulator 90 "Whole clusters with their disks and networks, generated from seeds."
 add_tier check explore 45 "Every schedule of three replicas within small budgets is safe."
-add_tier check style 60 "checkpatch, sparse, shellcheck, ruff and mypy find nothing."
+# With an empty cache this is the longest tier, so it must start early.
+add_tier check style 450 "checkpatch, sparse, shellcheck, ruff and mypy find nothing."
 add_tier check fuzz 50 "Hostile messages, peers, disks and configuration files."
 add_tier lab mutants 900 "The simulator and the unit tests catch deliberate bugs in the core and the
 	lock machine."
