@@ -13,7 +13,7 @@
 #include "../uapi/linux/paxos.h"
 
 #define PAXOS_LOST_ORIGIN	PAXOS_NODE_ID_MAX
-#define PAXOS_LOST_BALLOT	(1 << 16 | 1)	/* round 1 of node 1 */
+#define PAXOS_LOST_BALLOT	0x10001	/* round 1 of node 1 */
 
 static inline bool paxos_slot_is_lost(__u8 type, __u16 origin, __u64 ballot)
 {
