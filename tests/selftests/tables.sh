@@ -22,6 +22,7 @@ writer_of() { echo $(((4 * $(</tmp/loads) + $1) % 256)); } # host
 updates() { tell_table "$1" "$(writer_of "$1")" "$2" "${3:-100}" "${4:-16}"; } # host count per-tick bytes
 drained() { comes_true 120 table_has "$1" pending=0; } # host
 updated() { updates "$@" && drained "$1"; }
+synced() { tell_table "$1" sync "$2" || { table "$1"; px "$1" status kv; return 1; }; } # host ms
 
 is_trimmed() { [ "$(field "$1" first)" -gt "$2" ]; } # host slot
 
@@ -30,7 +31,7 @@ tables_agree() { # host...
 	local host now first='' own
 	for host; do drained "$host" || return; done
 	for host; do
-		tell_table "$host" sync 60000 || { table "$host"; px "$host" status kv; return 1; }
+		synced "$host" 60000 || return
 		now=$(table "$host") && echo "$now" && own=${now#*acknowledged=} && own=${own%% *}
 		[[ $now = *" faults=0 "* && ${now##* } = "${first:=${now##* }}" ]] || return
 		[[ $own = 0 || $now = *" w$(writer_of "$host")=$own "* ]] || return

@@ -13,7 +13,7 @@ reloads() {
 	for ((round = 0; round < rounds; round++)); do
 		updates 1 100000 1 400 && updates 2 100000 1 400 || return
 		# The other rounds end during the replay.
-		((round % 3)) || tell_table 1 sync 120000 || return
+		((round % 3)) || synced 1 120000 || return
 		rmmod paxos_table && load_table || return
 	done
 	updated 1 10 && tables_agree 1 2 3
