@@ -5,7 +5,6 @@
  * A checkpoint is identified by its base, size and digest, not by its writer.  Its parts may be
  * chosen in any order, and any node with the same bytes may supply the missing ones.
  */
-#include "../core/state/slots.h"
 #include "sm.h"
 
 #define PARTS_FLIGHT_MAX	32u
@@ -110,22 +109,30 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 	return true;
 }
 
-static_assert(SM_HISTORY >= PAXOS_AHEAD, "the history covers a node's undecided slots");
-
 /*
- * May @checkpoint hold other updates than this machine has applied through slot @base?  A salvage
- * can change a slot, but keep a later checkpoint.  It marks the slot as lost unless that was
- * undecided on its disks, in which case the checkpoint follows within PAXOS_AHEAD slots.  A
- * checkpoint after a confirmed barrier is newer than any salvage.
+ * A salvage can change a slot, but keep a later checkpoint.  Decide whether the checkpoint that
+ * begins with @part holds other updates than this machine has applied.  Returns false if the slots
+ * after its base must first be replayed on its writers.  The part is then read again.
  */
-static bool differs(const struct sm *sm, const u8 *checkpoint, u64 base)
+static bool compare(struct sm *sm, const u8 *part)
 {
-	__le64 saved;
+	struct sm_checkpoints *c = &sm->checkpoints;
+	struct sm_history *history = &sm->history;
 
-	if (sm->slot - base >= SM_HISTORY)
-		return sm->history.lost && !sm->confirmed.began_ms;
-	memcpy(&saved, checkpoint + offsetof(struct sm_writers, history), sizeof(saved));
-	return sm->history.digest[base % SM_HISTORY] != (u32)le64_to_cpu(saved);
+	if (history->part != sm->next) {
+		c->differs = false;
+		/* A checkpoint after a confirmed barrier is newer than any salvage. */
+		if (sm->confirmed.began_ms)
+			return true;
+		memcpy(&history->writers, part, sizeof(history->writers));
+		history->part = sm->next;
+		sm->next = c->partial.base + 1;
+		if (sm_is_comparing(sm))
+			return false;
+	}
+	c->differs = history->writers.history != sm->writers.history;
+	history->part = 0;
+	return true;
 }
 
 /* @writer has added a part.  Several machines may have begun at once, and only one continues. */
@@ -169,14 +176,14 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 		memset(c->seen, 0, sizeof(c->seen));
 	}
 	if (!was_seen(c, index)) {
+		if (!index && !sm->restoring && !sm_is_raw(sm) && !compare(sm, data))
+			return true;
 		compete(sm, le32_to_cpu(header->writer));
 		c->seen[index / 8] |= 1u << index % 8;
 		c->missing--;
 		c->due_ms = 0;
 		if (sm->restoring)
 			memcpy(c->buffer + index * SM_PART_BYTES, data, length);
-		else if (!index && !sm_is_raw(sm))
-			c->differs = differs(sm, data, of->base);
 	}
 	if (c->missing || (sm->restoring && sm_digest(c->buffer, of->size) != of->digest))
 		return true;

@@ -14,7 +14,6 @@
 #include <linux/vmalloc.h>
 
 #include "../../include/linux/paxos.h"
-#include "../../include/paxos/lost.h"
 #include "../disk/log.h"
 #include "../group.h"
 #include "driver.h"
@@ -320,15 +319,6 @@ static void follow_group(struct paxos_machine *machine)
 	spin_unlock(&link->lock);
 }
 
-static bool apply_slot(struct sm *sm, const struct paxos_chosen *chosen)
-{
-	if (chosen->type == PAXOS_ENTRY_VALUE)
-		return sm_apply(sm, chosen->entry.value.data, chosen->entry.value.length);
-	if (paxos_slot_is_lost(chosen->type, chosen->entry.id.origin, chosen->ballot))
-		sm_lost(sm);
-	return sm_apply(sm, NULL, 0);
-}
-
 /* Apply some slots, and return true if there may be more.  The machine may be closed meanwhile. */
 static bool learn(struct paxos_machine *machine)
 {
@@ -353,7 +343,9 @@ static bool learn(struct paxos_machine *machine)
 		else if (err)
 			more = !sm_fail(sm, SM_FAULT_READ, err);
 		else
-			more = apply_slot(sm, &chosen);
+			more = sm_apply(sm, chosen.entry.value.data,
+					chosen.type == PAXOS_ENTRY_VALUE ?
+					chosen.entry.value.length : 0);
 		if (!err)
 			paxos_buf_put(chosen.entry.value.buf);
 		/* The engine wakes the machine again for any later slot. */

@@ -37,10 +37,10 @@ void sm_detach(struct sm *sm)
 	/* A salvage may discard any slot that is not applied, including a checkpoint's parts. */
 	for (lane = 0; lane < SM_LANES; lane++)
 		sm->flight[lane].slot = 0;
-	if (sm->restoring || sm->checkpoints.newest.slot > sm->slot) {
+	if (sm->restoring || sm->checkpoints.newest.slot > sm->slot)
 		sm_checkpoints_forget(sm);
-		sm->next = sm->slot + 1;
-	}
+	sm->next = sm->slot + 1;
+	sm->history.part = 0;
 	sm->restoring = 0;
 }
 
@@ -63,17 +63,17 @@ void sm_search(struct sm *sm, u64 first)
 	sm_checkpoints_forget(sm);
 }
 
-/* A salvage has marked slot @sm->next as lost.  sm_apply() must follow, as for any no-op. */
-void sm_lost(struct sm *sm)
-{
-	sm->history.lost = true;
-}
-
 /* Slot @sm->next has been trimmed, and the log now begins at @first. */
 void sm_trimmed(struct sm *sm, u64 first)
 {
-	sm->next = first;
 	sm->error = 0;
+	/* A checkpoint with a later base exists, so the one that is compared no longer matters. */
+	if (sm_is_comparing(sm)) {
+		sm->history.writers = sm->writers;
+		sm->next = sm->slot + 1;
+		return;
+	}
+	sm->next = first;
 	/* Nothing is proposed in slot 1, so that log needs no checkpoint. */
 	if (first == 2)
 		sm->slot = 1;
@@ -141,9 +141,19 @@ static bool apply_value(struct sm *sm, const u8 *value, u32 length)
 	return sm_part_apply(sm, &header, value + skip, length - skip);
 }
 
+static void replay_slot(struct sm *sm, const u8 *value, u32 length)
+{
+	struct sm_header header = {};
+	int type = parse(sm, value, length, &header);
+
+	if (type >= 0 && type != SM_PART)
+		sm_updates_replay(&sm->history.writers, &header, sm->next);
+	sm->next++;
+}
+
 /*
  * Process slot @sm->next; @length is 0 if it has no value.  Returns false if the machine cannot
- * continue now.  Restoring a checkpoint, or beginning a search for it, moves @sm->next back.
+ * continue now.  Comparing, searching for or restoring a checkpoint moves @sm->next back.
  */
 bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 {
@@ -152,16 +162,18 @@ bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 	if (sm_is_halted(sm))
 		return false;
 	sm->error = 0;
+	if (sm_is_comparing(sm)) {
+		replay_slot(sm, value, length);
+		return true;
+	}
 	if (length && !apply_value(sm, value, length))
 		return false;
-	if (!searching && sm->restoring)
+	if (!searching && (sm->restoring || sm_is_comparing(sm)))
 		return true;
 	if (!searching) {
 		sm->slot = sm->next;
 		sm->cost += sm_cost(length);
 	}
-	if (!sm->restoring)
-		sm->history.digest[sm->slot % SM_HISTORY] = le64_to_cpu(sm->writers.history);
 	sm->next = (sm->restoring ? sm->next : sm->slot) + 1;
 	return true;
 }

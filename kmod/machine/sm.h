@@ -15,7 +15,6 @@
 
 #define SM_RETRY_MS	100u
 #define SM_PARTS_MAX	(PAXOS_STATE_BYTES_MAX / SM_PART_BYTES + 2)
-#define SM_HISTORY	1024u
 
 enum sm_lane { SM_LANE_UPDATES, SM_LANE_PARTS, SM_LANE_BARRIER, SM_LANES };
 
@@ -83,8 +82,8 @@ struct sm_checkpoints {
 
 /* For detecting a checkpoint that contradicts the slots before it. */
 struct sm_history {
-	u32 digest[SM_HISTORY];		/* sm_writers.history after each of the last slots */
-	bool lost;			/* a salvage has marked a slot as lost */
+	u64 part;			/* the slot of the first part that is compared, or 0 */
+	struct sm_writers writers;	/* from that part, advanced by the slots after its base */
 	u64 overruled;			/* the end of a checkpoint that must be restored, or 0 */
 };
 
@@ -162,6 +161,12 @@ static inline bool sm_works(const struct sm *sm)
 	       (!sm_is_raw(sm) || sm->used || (searched && !sm->stray));
 }
 
+/* Is the machine reading applied slots again, to compare a checkpoint with them? */
+static inline bool sm_is_comparing(const struct sm *sm)
+{
+	return sm->next <= sm->slot;
+}
+
 /* The machine can continue only with a log that is unchanged through this slot. */
 static inline u64 sm_depends_on(const struct sm *sm)
 {
@@ -222,7 +227,6 @@ void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 
 void sm_look(struct sm *sm, const struct sm_view *view);
 void sm_detach(struct sm *sm);
 bool sm_apply(struct sm *sm, const u8 *value, u32 length);
-void sm_lost(struct sm *sm);
 void sm_trimmed(struct sm *sm, u64 first);
 bool sm_fail(struct sm *sm, enum sm_fault fault, int error);
 bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request);
@@ -237,6 +241,7 @@ void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_hea
 		  u32 length);
 bool sm_updates_are_valid(const u8 *data, u32 length);
 bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length);
+void sm_updates_replay(struct sm_writers *writers, const struct sm_header *header, u64 slot);
 __le64 sm_updates_last_id(const struct sm *sm);
 void sm_updates_restored(struct sm *sm, __le64 known);
 bool sm_updates_next(struct sm *sm, struct sm_request *request);

@@ -102,6 +102,20 @@ static void set_last_id(struct sm_writers *writers, u16 node, __le64 id)
 	writers->node[0] = cpu_to_le16(node);
 }
 
+static bool takes_effect(const struct sm_writers *writers, const struct sm_header *header)
+{
+	return header->after == last_id(writers, le16_to_cpu(header->index));
+}
+
+/* Advance @writers past the batch in @slot.  The result does not depend on the caller's state. */
+void sm_updates_replay(struct sm_writers *writers, const struct sm_header *header, u64 slot)
+{
+	if (!takes_effect(writers, header))
+		return;
+	set_last_id(writers, le16_to_cpu(header->index), header->id);
+	writers->history = cpu_to_le64(sm_mix(le64_to_cpu(writers->history ^ header->id)) + slot);
+}
+
 /* The end of this machine's unacknowledged batch with @id, or 0 if it has none. */
 static u64 own_position(const struct sm *sm, __le64 id)
 {
@@ -143,11 +157,10 @@ bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *d
 {
 	struct sm_flight *flight = &sm->flight[SM_LANE_UPDATES];
 	u64 own = own_position(sm, header->id);
-	u16 node = le16_to_cpu(header->index);
 
 	if (sm_is_raw(sm))
 		return apply_update(sm, data, length, false);
-	if (header->after != last_id(&sm->writers, node)) {
+	if (!takes_effect(&sm->writers, header)) {
 		/* Its successors will be skipped too, so let them drain, without a pause. */
 		if (own && !flight->resume_ms)
 			flight->resume_ms = 1;
@@ -158,9 +171,7 @@ bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *d
 				  length_at(data + sm->offset), own))
 			return false;
 	sm->offset = 0;
-	set_last_id(&sm->writers, node, header->id);
-	sm->writers.history = cpu_to_le64(sm_mix(le64_to_cpu(sm->writers.history ^ header->id)) +
-					  sm->next);
+	sm_updates_replay(&sm->writers, header, sm->next);
 	acknowledge(sm, own);
 	return true;
 }

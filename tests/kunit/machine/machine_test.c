@@ -7,6 +7,7 @@
 
 #define STATE_MAX	(2 * SM_PART_BYTES)	/* with the writers, that makes three parts */
 #define ENTRIES_MAX	160
+#define LATE_SLOTS	2000
 #define JOURNAL		(16u << 20)
 #define NONCE		0x1122334455667700ull
 
@@ -30,13 +31,12 @@ static struct bench {
 	u64 now_ms;
 	u32 opens, requests, top;
 	struct sm_request request[ENTRIES_MAX];
-	const struct sm_request *log[ENTRIES_MAX + SM_HISTORY];
+	const struct sm_request *log[ENTRIES_MAX + LATE_SLOTS];
 	u8 scratch[PAXOS_VALUE_MAX];
 } *bench;
 
 static struct host *a, *b;
-/* Slots without a value.  A salvage has marked the second as lost. */
-static struct sm_request noop, marked;
+static struct sm_request noop;
 
 static void choose(struct host *host, const struct sm_request *entry);
 
@@ -108,8 +108,6 @@ static const struct paxos_machine_info *follow(struct host *host)
 	sm_look(&host->sm, &host->view);
 	while (host->sm.next <= bench->top) {
 		entry = bench->log[host->sm.next];
-		if (entry == &marked)
-			sm_lost(&host->sm);
 		if (!sm_apply(&host->sm, entry->value, entry->length))
 			break;
 	}
@@ -478,10 +476,11 @@ static void a_restart_does_not_cancel_that_restore(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
 }
 
-/* Host a saves a checkpoint.  An update and @noops other slots are chosen before its parts. */
-static void checkpoint_after(u32 noops)
+/* Host a saves a checkpoint.  An update and many other slots are chosen before its parts. */
+static void late_checkpoint(void)
 {
 	const struct sm_request *part;
+	u32 noops = LATE_SLOTS;
 
 	want_checkpoint();
 	part = proposal(a);
@@ -493,75 +492,97 @@ static void checkpoint_after(u32 noops)
 	choose(a, proposal(a));
 }
 
-/* A salvage replaces the first of two copies of a batch with @gap, which reorders the updates. */
-static void salvage_a_repeat(const struct sm_request *gap, u32 noops)
+/* A salvage loses the first of two copies of a batch, which reorders the updates. */
+static void a_checkpoint_restores_the_order(struct kunit *test)
 {
 	const struct sm_request *repeated = batch(a, "x");
 
 	choose(a, repeated);
 	choose(b, batch(b, "y"));
 	choose(NULL, repeated);
-	checkpoint_after(noops);
-	bench->log[2] = gap;
+	late_checkpoint();
+	bench->log[2] = &noop;
 	open_as(b, 2);
-	KUNIT_EXPECT_STREQ(bench->test, text_of(b), "xy!");
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy!");
 }
 
-static void a_checkpoint_restores_the_order(struct kunit *test)
+/* Let host b read until it returns to a checkpoint's base.  Returns false if it does not. */
+static bool reach_comparison(void)
 {
-	salvage_a_repeat(&noop, SM_HISTORY - 2);
-}
+	struct sm *sm = &b->sm;
 
-static void a_late_checkpoint_restores_the_order(struct kunit *test)
-{
-	salvage_a_repeat(&marked, SM_HISTORY - 1);
+	while (sm->next <= bench->top && sm->next > sm->slot)
+		KUNIT_ASSERT_TRUE(bench->test, sm_apply(sm, bench->log[sm->next]->value,
+							bench->log[sm->next]->length));
+	return sm->next <= sm->slot;
 }
 
 /* The core no longer discards the duplicate of a lost proposal, even after a checkpoint. */
 static void a_lost_slot_affects_a_second_checkpoint(struct kunit *test)
 {
 	const struct sm_request *first = batch(b, "x"), *overtaking = batch(b, "y");
-	u32 duplicate;
+	u32 base, duplicate;
 
 	choose(NULL, overtaking);
 	choose(NULL, first);
-	want_checkpoint();
+	base = want_checkpoint();
 	KUNIT_ASSERT_EQ(test, drain(a), 3);
 	choose(NULL, &noop);
 	duplicate = bench->top;
-	checkpoint_after(SM_HISTORY);
-	bench->log[2] = &marked;
+	late_checkpoint();
+	bench->log[2] = &noop;
 	bench->log[duplicate] = overtaking;
 	open_as(b, 2);
 	KUNIT_EXPECT_STREQ(test, text_of(b), "x!");
+	KUNIT_EXPECT_STREQ(test, restored_from(base), "x!");
 }
 
-static void a_checkpoint_after_the_salvage_causes_no_restore(struct kunit *test)
+static void a_current_machine_compares_no_checkpoint(struct kunit *test)
 {
-	choose(NULL, &marked);
 	KUNIT_EXPECT_EQ(test, drain(b), 0);
-	checkpoint_after(SM_HISTORY);
-	b->error = -EIO;
-	KUNIT_EXPECT_EQ(test, follow(b)->error, 0);
+	choose(a, batch(a, "x"));
+	late_checkpoint();
+	KUNIT_EXPECT_FALSE(test, reach_comparison());
 }
 
-static void expect_no_restore(u32 noops)
+/* Host b begins to compare a checkpoint that agrees with the log.  A restore would fail. */
+static void begin_comparison(void)
 {
 	choose(a, batch(a, "x"));
-	checkpoint_after(noops);
+	late_checkpoint();
+	KUNIT_ASSERT_TRUE(bench->test, reach_comparison());
 	b->error = -EIO;
-	KUNIT_EXPECT_EQ(bench->test, follow(b)->error, 0);
-	KUNIT_EXPECT_EQ(bench->test, b->sm.checkpoints.newest.base, 2ull);
+}
+
+static void expect_no_restore(void)
+{
+	KUNIT_EXPECT_EQ(bench->test, follow(b)->slot, (u64)bench->top);
+	KUNIT_EXPECT_STREQ(bench->test, text_of(b), "x!");
 }
 
 static void later_updates_cause_no_restore(struct kunit *test)
 {
-	expect_no_restore(SM_HISTORY - 2);
+	begin_comparison();
+	expect_no_restore();
+	KUNIT_EXPECT_EQ(test, b->sm.checkpoints.newest.base, 2ull);
 }
 
-static void a_late_checkpoint_causes_no_restore(struct kunit *test)
+/* The log may have been salvaged meanwhile. */
+static void a_restart_repeats_a_comparison(struct kunit *test)
 {
-	expect_no_restore(SM_HISTORY - 1);
+	begin_comparison();
+	sm_detach(&b->sm);
+	KUNIT_EXPECT_EQ(test, b->sm.next, b->sm.slot + 1);
+	KUNIT_EXPECT_TRUE(test, reach_comparison());
+	expect_no_restore();
+}
+
+static void a_trim_ends_a_comparison(struct kunit *test)
+{
+	begin_comparison();
+	sm_trimmed(&b->sm, b->sm.next + 1);
+	KUNIT_EXPECT_FALSE(test, reach_comparison());
+	expect_no_restore();
 }
 
 /* Host a fails after one part.  Returns the number of parts that host b then writes. */
@@ -761,11 +782,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_checkpoint_restores_a_lost_writer),
 	KUNIT_CASE(a_restart_does_not_cancel_that_restore),
 	KUNIT_CASE(a_checkpoint_restores_the_order),
-	KUNIT_CASE(a_late_checkpoint_restores_the_order),
 	KUNIT_CASE(a_lost_slot_affects_a_second_checkpoint),
-	KUNIT_CASE(a_checkpoint_after_the_salvage_causes_no_restore),
+	KUNIT_CASE(a_current_machine_compares_no_checkpoint),
 	KUNIT_CASE(later_updates_cause_no_restore),
-	KUNIT_CASE(a_late_checkpoint_causes_no_restore),
+	KUNIT_CASE(a_restart_repeats_a_comparison),
+	KUNIT_CASE(a_trim_ends_a_comparison),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
