@@ -585,6 +585,65 @@ static void a_trim_ends_a_comparison(struct kunit *test)
 	expect_no_restore();
 }
 
+/* Both hosts write.  Their entries are delayed and repeated.  Returns a mask of the trim points. */
+static u64 write_random_log(u64 *seed)
+{
+	u64 bases = 1, answered = 0;
+	struct host *writer[64];
+	u32 i;
+
+	open_as(a, 1);
+	open_as(b, 2);
+	a->size = below(seed, 8) ? 256 : SM_PART_BYTES;
+	b->size = a->size;
+	bench->log[1] = &noop;
+	for (bench->top = 1, bench->requests = 0; bench->top < 60; bench->now_ms += 50) {
+		char update[2] = { 'A' + bench->top };
+
+		writer[bench->requests] = &bench->host[below(seed, 2)];
+		batch(writer[bench->requests], bench->top < 2 || below(seed, 2) ? update : "");
+		i = bench->requests - 1 - below(seed, port_min(bench->requests, 6));
+		if (answered != (1ull << bench->requests) - 1 && below(seed, 2))
+			for (i = 0; answered >> i & 1;)
+				i++;
+		choose(answered >> i & 1 ? NULL : writer[i], &bench->request[i]);
+		answered |= 1ull << i;
+		if (!below(seed, 8))
+			want_checkpoint();
+		follow(a);
+		bases |= 1ull << a->sm.checkpoints.newest.base;
+	}
+	return bases;
+}
+
+/* In odd rounds, a salvage replaces some batches with no-ops or with copies of earlier batches. */
+static void all_trim_points_give_the_same_state(struct kunit *test)
+{
+	const struct sm_request **log = bench->log, *copy;
+	u32 round, slot;
+
+	for (round = 0; round < 100; round++) {
+		u64 seed = sm_mix(round), bases = write_random_log(&seed);
+
+		for (slot = 2; round % 2 && slot <= bench->top; slot++) {
+			copy = log[1 + below(&seed, slot - 1)];
+			if (log[slot]->lane == SM_LANE_UPDATES && !below(&seed, 6))
+				log[slot] = copy->lane == SM_LANE_UPDATES && below(&seed, 2) ?
+					    copy : &noop;
+		}
+		open_as(a, 1);
+		/* An unchanged log needs no restore. */
+		a->error = round % 2 ? 0 : -EIO;
+		KUNIT_ASSERT_EQ(test, follow(a)->slot, (u64)bench->top);
+		for (slot = 1; slot < bench->top; slot++) {
+			if (!(bases >> slot & 1))
+				continue;
+			KUNIT_EXPECT_STREQ(test, restored_from(slot), text_of(a));
+			KUNIT_ASSERT_EQ(test, follow(b)->slot, (u64)bench->top);
+		}
+	}
+}
+
 /* Host a fails after one part.  Returns the number of parts that host b then writes. */
 static int take_over(void)
 {
@@ -787,6 +846,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(later_updates_cause_no_restore),
 	KUNIT_CASE(a_restart_repeats_a_comparison),
 	KUNIT_CASE(a_trim_ends_a_comparison),
+	KUNIT_CASE(all_trim_points_give_the_same_state),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
