@@ -114,25 +114,37 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
  * begins with @part holds other updates than this machine has applied.  Returns false if the slots
  * after its base must first be replayed on its writers.  The part is then read again.
  */
-static bool compare(struct sm *sm, const u8 *part)
+static bool compare(struct sm *sm, const u8 *part, u64 base)
 {
 	struct sm_checkpoints *c = &sm->checkpoints;
 	struct sm_history *history = &sm->history;
 
 	if (history->part != sm->next) {
-		c->differs = false;
 		/* A checkpoint after a confirmed barrier is newer than any salvage. */
-		if (sm->confirmed.began_ms)
+		if (sm->confirmed.began_ms) {
+			c->differs = false;
 			return true;
+		}
 		memcpy(&history->writers, part, sizeof(history->writers));
 		history->part = sm->next;
-		sm->next = c->partial.base + 1;
+		sm->next = base + 1;
 		if (sm_is_comparing(sm))
 			return false;
 	}
 	c->differs = history->writers.history != sm->writers.history;
 	history->part = 0;
 	return true;
+}
+
+/*
+ * A node that starts at @base cannot know of an older checkpoint, so that must not affect the
+ * result.  Raw machines compare no checkpoints, and also ignore one that overlaps the newest.
+ */
+static bool is_outdated(const struct sm *sm, u64 base)
+{
+	const struct sm_checkpoint *newest = &sm->checkpoints.newest;
+
+	return sm_is_raw(sm) ? base < newest->slot : base <= newest->base;
 }
 
 /* @writer has added a part.  Several machines may have begun at once, and only one continues. */
@@ -165,19 +177,20 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 	struct sm_checkpoints *c = &sm->checkpoints;
 	u32 index = le16_to_cpu(header->index);
 
-	if (of->base >= sm->next || of->base < c->newest.slot || of->base + 1 < sm->restoring ||
+	if (of->base >= sm->next || is_outdated(sm, of->base) || of->base + 1 < sm->restoring ||
 	    of->size < prefix_of(sm) || supersedes(&c->partial, of))
 		return true;
 	if (of->size - prefix_of(sm) > sm->ops.state_max)
 		return !sm_fail(sm, SM_FAULT_LOG, -EOVERFLOW);
+	if (!index && !sm->restoring && !sm_is_raw(sm) &&
+	    (supersedes(of, &c->partial) || !was_seen(c, 0)) && !compare(sm, data, of->base))
+		return true;
 	if (supersedes(of, &c->partial)) {
 		c->partial = *of;
 		c->missing = parts_of(of->size);
 		memset(c->seen, 0, sizeof(c->seen));
 	}
 	if (!was_seen(c, index)) {
-		if (!index && !sm->restoring && !sm_is_raw(sm) && !compare(sm, data))
-			return true;
 		compete(sm, le32_to_cpu(header->writer));
 		c->seen[index / 8] |= 1u << index % 8;
 		c->missing--;

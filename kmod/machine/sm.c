@@ -41,7 +41,8 @@ void sm_detach(struct sm *sm)
 		sm_checkpoints_forget(sm);
 	sm->next = sm->slot + 1;
 	sm->history.part = 0;
-	sm->restoring = 0;
+	/* An overruled state stays unusable until it is restored. */
+	sm->restoring = sm->history.overruled ? sm->next : 0;
 }
 
 /* Record the result of an attempt at slot @sm->next.  Returns true if it is an error. */

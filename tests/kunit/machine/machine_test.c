@@ -616,32 +616,121 @@ static u64 write_random_log(u64 *seed)
 	return bases;
 }
 
-/* In odd rounds, a salvage replaces some batches with no-ops or with copies of earlier batches. */
+/* Host a reads the whole log, and its node sometimes restarts. */
+static void follow_with_restarts(u64 *seed)
+{
+	const struct sm_request *entry;
+
+	while (a->sm.next <= bench->top) {
+		entry = bench->log[a->sm.next];
+		KUNIT_ASSERT_TRUE(bench->test, sm_apply(&a->sm, entry->value, entry->length));
+		if (!below(seed, 20))
+			sm_detach(&a->sm);
+	}
+}
+
+/* In odd rounds, a salvage replaces some entries with no-ops or with copies of earlier ones. */
 static void all_trim_points_give_the_same_state(struct kunit *test)
 {
-	const struct sm_request **log = bench->log, *copy;
+	const struct sm_request **log = bench->log;
 	u32 round, slot;
 
 	for (round = 0; round < 100; round++) {
 		u64 seed = sm_mix(round), bases = write_random_log(&seed);
 
-		for (slot = 2; round % 2 && slot <= bench->top; slot++) {
-			copy = log[1 + below(&seed, slot - 1)];
-			if (log[slot]->lane == SM_LANE_UPDATES && !below(&seed, 6))
-				log[slot] = copy->lane == SM_LANE_UPDATES && below(&seed, 2) ?
-					    copy : &noop;
-		}
+		for (slot = 2; round % 2 && slot <= bench->top; slot++)
+			if (!below(&seed, 6))
+				log[slot] = log[below(&seed, 2) ?: 1 + below(&seed, slot - 1)];
 		open_as(a, 1);
 		/* An unchanged log needs no restore. */
 		a->error = round % 2 ? 0 : -EIO;
+		follow_with_restarts(&seed);
 		KUNIT_ASSERT_EQ(test, follow(a)->slot, (u64)bench->top);
 		for (slot = 1; slot < bench->top; slot++) {
 			if (!(bases >> slot & 1))
 				continue;
-			KUNIT_EXPECT_STREQ(test, restored_from(slot), text_of(a));
+			restored_from(slot);
+			/* The salvage may have damaged all later checkpoints. */
+			if (round % 2 && b->sm.restoring)
+				continue;
+			KUNIT_EXPECT_STREQ(test, text_of(b), text_of(a));
 			KUNIT_ASSERT_EQ(test, follow(b)->slot, (u64)bench->top);
 		}
 	}
+}
+
+static void a_restart_revives_no_older_checkpoint(struct kunit *test)
+{
+	const struct sm_request *old, *part;
+	u64 base;
+
+	a->size = 256;
+	b->size = 256;
+	choose(a, batch(a, "x"));
+	want_checkpoint();
+	old = proposal(b);
+	drain(a);
+	choose(a, batch(a, "y"));
+	base = want_checkpoint();
+	part = proposal(a);
+	choose(NULL, old);
+	choose(a, part);
+	bench->log[base] = &noop;
+	open_as(b, 2);
+	b->error = -ENOMEM;
+	follow(b);
+	sm_detach(&b->sm);
+	b->error = 0;
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
+}
+
+static void a_lost_part_hides_no_trim_point(struct kunit *test)
+{
+	const struct sm_request *old, *part;
+	u64 base;
+
+	b->size = 256;
+	choose(a, batch(a, "x"));
+	want_checkpoint();
+	a->view.member[1].needs = 0;
+	old = proposal(b);
+	choose(a, batch(a, "y"));
+	base = want_checkpoint();
+	part = proposal(a);
+	choose(a, part);
+	choose(NULL, old);
+	choose(NULL, part);
+	drain(a);
+	KUNIT_EXPECT_EQ(test, a->sm.checkpoints.newest.base, base);
+	bench->log[base] = &noop;
+	bench->log[base + 1] = &noop;
+	open_as(b, 2);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
+	KUNIT_EXPECT_STREQ(test, restored_from(base), "xy");
+}
+
+static void a_salvage_may_drop_the_compared_part(struct kunit *test)
+{
+	const struct sm_request *old, *part;
+	u64 slot;
+
+	b->size = 256;
+	choose(a, batch(a, "x"));
+	choose(a, batch(a, "y"));
+	want_checkpoint();
+	old = proposal(b);
+	choose(NULL, &noop);
+	part = proposal(a);
+	choose(NULL, &noop);
+	choose(a, part);
+	slot = bench->top;
+	choose(NULL, old);
+	bench->log[3] = &noop;
+	open_as(b, 2);
+	KUNIT_ASSERT_TRUE(test, reach_comparison());
+	sm_detach(&b->sm);
+	bench->log[slot] = &noop;
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
 }
 
 /* Host a fails after one part.  Returns the number of parts that host b then writes. */
@@ -847,6 +936,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_restart_repeats_a_comparison),
 	KUNIT_CASE(a_trim_ends_a_comparison),
 	KUNIT_CASE(all_trim_points_give_the_same_state),
+	KUNIT_CASE(a_restart_revives_no_older_checkpoint),
+	KUNIT_CASE(a_lost_part_hides_no_trim_point),
+	KUNIT_CASE(a_salvage_may_drop_the_compared_part),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
