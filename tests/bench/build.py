@@ -77,7 +77,7 @@ def guest_options(module: pathlib.Path, others: Files,
     # A released module, given with --module, has no locks.
     if (module / "paxos_lock.ko").exists():
         files[module / "paxos_lock.ko"] = "/paxos_lock.ko"
-    return {"kernel": "stock", "virtual_time": True, "cuts": False, "disks": ["16M"],
-            "memory_mb": MEMORY_MB, "append": APPEND,
+    return {"kernel": "stock", "virtual_time": True, "apic_timer": True, "cuts": False,
+            "disks": ["16M"], "memory_mb": MEMORY_MB, "append": APPEND,
             "files": [f"{os.fspath(source)}:{target}" for source, target in files.items()],
             "qemu": qemu}

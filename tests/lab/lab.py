@@ -384,11 +384,14 @@ class Lab:
 
     @classmethod
     def create(cls, kernel="stock", files=(), disks=("64M",), memory_mb=None, cpus=1, append="",
-               virtual_time=False, cuts=True, qemu=()):
+               virtual_time=False, apic_timer=False, cuts=True, qemu=()):
         """A new lab, with nothing running yet; not `cuts`: nobody will cut its power.
 
+        `apic_timer`: keep the usual timer in virtual time, as benchmarks do. See README.md.
         `qemu`: more arguments of QEMU's.
         """
+        if virtual_time and cpus == 1 and not apic_timer:
+            append = f"nolapic_timer {append}"
         kernel_dir = kernel if "/" in kernel else tool(HERE / "kernel.sh", kernel)
         directory = pathlib.Path(tempfile.mkdtemp(prefix="paxos-lab."))
         settings = {
