@@ -3,6 +3,9 @@
  * Preloaded into a server: its wall clock is wrong by WRONG_S seconds, and an hour earlier while
  * its directory has the file "set-back".  Snapshots are written slowly, so that the times that they
  * contain differ if they are not taken together.
+ *
+ * The kernel's timeouts still follow the true clock.  If WRONG_S is negative, turn jemalloc's
+ * background thread off, because it would never sleep.
  */
 #define _GNU_SOURCE
 #include <errno.h>
