@@ -97,6 +97,11 @@ lines_of() { # text number: so many lines "text 1", "text 2" ...
 	seq "$2" | sed "s/^/$1 /"
 }
 
+# long_lines COUNT: copies of a random line of 16,000 bytes.  "yes | head" would take seconds.
+long_lines() {
+	head -c 12000 /dev/urandom | base64 -w0 | awk -v count="$1" '{ while (count--) print }'
+}
+
 nobody() { # command...
 	setpriv-full --reuid 65534 --regid 65534 --clear-groups "$@"
 }
@@ -379,13 +384,20 @@ start_joined() { # host peer...
 
 # log_sum NODE FROM THROUGH: a checksum of these slots, all of which must be readable.  Ballots
 # are left out because nodes may learn one value under different ballots.
+# In busybox, awk reads long lines several times faster than sed and wc.
 log_sum() {
-	local log=$lib_tmp/log-of-$1 want=$(($3 - $2 + 1)) got
+	local - log=$lib_tmp/log-of-$1
+	set -o pipefail
 	px "$1" -t 120 wait kv chosen "$3" >/dev/null &&
-		px "$1" -j learn kv --from "$2" --count $want >"$log" || return
-	got=$(wc -l <"$log")
-	[ "$got" = $want ] || { echo "node $1 returned $got of $want slots" >&2; return 1; }
-	sed 's/"ballot":"[0-9.]*",//' "$log" | md5sum && rm "$log"
+		px "$1" -j learn kv --from "$2" --count $(($3 - $2 + 1)) >"$log" || return
+	awk -v node="$1" -v want=$(($3 - $2 + 1)) '
+		{ sub(/"ballot":"[0-9.]*",/, ""); print }
+		END {
+			if (NR != want) {
+				print "node", node, "returned", NR + 0, "of", want, "slots" >"/dev/stderr"
+				exit 1
+			}
+		}' "$log" | md5sum && rm "$log"
 }
 
 # same_logs NODES [FROM]: the first NODES nodes hold the same log, from slot FROM (by default the

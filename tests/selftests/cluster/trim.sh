@@ -88,7 +88,7 @@ makes_room() {
 	stop_cluster 3 || return
 	paxosctl format "$(disk_of 1)" --cluster new --node 1 --voters 1 --size 16M --force
 	start_node 1 1 && px 1 -t 30 wait kv leader || return
-	yes "$(head -c 12000 /dev/urandom | base64 -w0)" | head -n 300 >/tmp/lines
+	long_lines 300 >/tmp/lines
 	for i in $(seq "$(per_size 5 5 10)"); do
 		px 1 -t 60 propose kv --lines </tmp/lines >/dev/null || return
 		px 1 -t 30 trim kv "$(chosen 1)" || return
@@ -110,7 +110,7 @@ never_full() {
 	local i first
 	stop_node 1 && retaining 1000000 || return
 	first=$(field 1 first)
-	yes "$(head -c 12000 /dev/urandom | base64 -w0)" | head -n 300 >/tmp/lines
+	long_lines 300 >/tmp/lines
 	for ((i = 0; i < 20; i++)); do
 		px 1 -t 60 propose kv --lines </tmp/lines >/dev/null || { px 1 status kv; return 1; }
 		[ "$i" -lt 3 ] || [ "$(field 1 first)" = "$first" ] || break

@@ -280,7 +280,7 @@ journal_full() { # a ring of 16 MiB
 		paxosctl format "$(disk_of 1)" --cluster new --node 1 --voters 1 --size 16M --force \
 			>/dev/null && start_node 1 1 && px 1 -t 30 wait kv leader || return
 	is ok field 1 room || return
-	yes "$(head -c 12000 /dev/urandom | base64 -w0)" | head -n 1200 |
+	long_lines 1200 |
 		refuses 4 'full' px 1 -t 60 propose kv --lines >/dev/null || return
 	comes_to 1 ok "no majority has journal space for new values: trim on each of 1" \
 		"then: paxosctl trim kv SLOT" &&

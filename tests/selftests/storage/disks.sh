@@ -6,7 +6,11 @@
 usable() { echo $(($(sectors "$(raw_of "$1")") - 2048)); }
 sized() { echo "0 $2 linear $(raw_of "$1") 0" | remap "$1"; } # node sectors
 
-content() { dd if="$(raw_of "$1")" bs=1M iflag=direct 2>/dev/null | md5sum; }
+# A pipe would cost a context switch for each page.
+content() {
+	dd if="$(raw_of "$1")" of=/tmp/content bs=1M iflag=direct 2>/dev/null &&
+		md5sum /tmp/content && rm /tmp/content
+}
 
 # untouched NODE COMMAND...: the command holds, and not a byte of the disk changes.
 untouched() {

@@ -14,7 +14,7 @@ small_disks() { # voters
 # Lines of 16 KiB, 20 MiB at a time.
 fill() {
 	local status=0 times
-	yes "$(head -c 12000 /dev/urandom | base64 -w0)" | head -n 1300 >/tmp/lines
+	long_lines 1300 >/tmp/lines
 	for times in 1 2 3 4 5; do
 		# At the leader, if that stays: what was forwarded by then waits for room, or its time.
 		px "$(leader 1)" -t 60 propose kv --lines </tmp/lines >/dev/null || status=$?
