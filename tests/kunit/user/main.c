@@ -35,12 +35,15 @@ void kunit_fail(struct kunit *test, const char *file, int line, const char *what
 #ifdef __x86_64__
 /* With sanitizers, checksums computed byte by byte are slow. */
 __attribute__((target("sse4.2")))
-static u32 crc_of_word(u32 crc, const u8 *data)
+static u32 crc_of_words(u32 crc, const u8 *data, size_t count)
 {
 	u64 word;
 
-	memcpy(&word, data, sizeof(word));
-	return __builtin_ia32_crc32di(crc, word);
+	for (; count; count--, data += sizeof(word)) {
+		memcpy(&word, data, sizeof(word));
+		crc = __builtin_ia32_crc32di(crc, word);
+	}
+	return crc;
 }
 #endif
 
@@ -59,8 +62,11 @@ u32 port_crc32c(u32 crc, const void *data, size_t length)
 	}
 	ready = true;
 #ifdef __x86_64__
-	for (; length >= 8 && __builtin_cpu_supports("sse4.2"); length -= 8, byte += 8)
-		crc = crc_of_word(crc, byte);
+	if (length >= 8 && __builtin_cpu_supports("sse4.2")) {
+		crc = crc_of_words(crc, byte, length / 8);
+		byte += length - length % 8;
+		length %= 8;
+	}
 #endif
 	while (length--)
 		crc = crc >> 8 ^ table[(crc ^ *byte++) & 0xff];
