@@ -390,7 +390,7 @@ class Lab:
         `apic_timer`: keep the usual timer in virtual time, as benchmarks do. See README.md.
         `qemu`: more arguments of QEMU's.
         """
-        if virtual_time and cpus == 1 and not apic_timer:
+        if virtual_time and kernel == "stock" and cpus == 1 and not apic_timer:
             append = f"nolapic_timer {append}"
         kernel_dir = kernel if "/" in kernel else tool(HERE / "kernel.sh", kernel)
         directory = pathlib.Path(tempfile.mkdtemp(prefix="paxos-lab."))

@@ -92,6 +92,6 @@ tier_locks-keepalived() {
 	local files
 	# shellcheck disable=SC2086 # several words
 	files=$(tests/locks/guest/keepalived-files) &&
-		in_guest stock full 2400 locks-keepalived --virtual-time $files &&
-		in_guest stock full 2400 locks-keepalived-fastest --virtual-time $files
+		in_guest stock full 2400 locks-keepalived --virtual-time --apic-timer $files &&
+		in_guest stock full 2400 locks-keepalived-fastest --virtual-time --apic-timer $files
 }
