@@ -7,8 +7,16 @@
 
 keep=10000
 
+# A peer that trimmed the gap would make host 3 fetch a snapshot before its journal fills.
+enlarge_disk() { # host
+	local loop=/dev/loop$1
+	modprobe loop && truncate -s 128M "/tmp/disk$1" && losetup "$loop" "/tmp/disk$1" &&
+		rm "/tmp/disk$1" && echo "0 $(sectors "$loop") linear $loop 0" | remap "$1"
+}
+
 # The gap is larger than the journal, but within the 512 slots that a node accepts ahead.
 misses_writes() {
+	enlarge_disk 1 && enlarge_disk 2 || return
 	fresh_group && serve_all && is OK rc 1 set a 1 && is 1 rc 3 get a && lead 1 &&
 		stop_node 3 && add_large_keys 480
 }
@@ -54,4 +62,6 @@ ok "the hosts have the same data at the same slot" is_identical
 
 begin_redis "cleanup"
 tc qdisc del dev v3 root
+losetup -d /dev/loop1
+losetup -d /dev/loop2
 options=
