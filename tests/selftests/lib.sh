@@ -328,6 +328,9 @@ field() {
 
 chosen() { field "$1" delivered; }
 
+# A trim replies once it is durable.  The first slot advances after the superblocks are written.
+first_is() { comes_true 10 is "$2" field "$1" first; } # node slot
+
 count_of() { # node counter: of datagrams, as stats has it
 	local json
 	json=$(px "$1" -j stats kv) && json_value "$2" "$json"

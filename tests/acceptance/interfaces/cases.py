@@ -436,6 +436,7 @@ STORY = [
     (1, "trim kv 3 --force", 0, TRIMMED),
     (1, "trim kv 999999", 2, "slot"),
     (1, "trim kv x", 1, "'x' is not a slot number"),
+    "first_is 1 4",
     (1, "learn kv --from 1", 5, "slot 1 is trimmed; the oldest is 4"),
     (1, "snapshot-installed kv 0", 1, "not a slot"),
     (1, "snapshot-installed kv 999999", 4, "can serve slot 999999"),

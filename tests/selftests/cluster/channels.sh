@@ -83,7 +83,7 @@ guard() {
 	old=$(ch 3 generation) && restart_with 3 '' && is "$refused" ch 3 generation "$old" &&
 		is "$refused" ch 3 generation 0 && px 3 barrier kv && log_lacks 3 guarded &&
 		is 1 field 3 first && lacks guarded px 3 claim list kv &&
-		is 'ok ok ok ok ok ' ch 3 generation "$(ch 3 generation)" && is 2 field 3 first &&
+		is 'ok ok ok ok ok ' ch 3 generation "$(ch 3 generation)" && first_is 3 2 &&
 		px 3 claim del kv guarded
 }
 

@@ -3,7 +3,6 @@
 # Claims on the log, rejoining with retain, and trimming past a corrupt record.
 . ./hosts.sh
 
-first_is() { comes_true 10 is "$2" field "$1" first; } # node slot
 first_exceeds() { [ "$(field "$1" first)" -gt "$2" ]; } # node slot
 first_stays() { sleep 2 && is "$2" field "$1" first; } # node slot
 restart_lone_voter() { stop_node 1 && start_node 1 1 && is_well 1; }
@@ -104,7 +103,7 @@ lost_state_is_not_ready() {
 
 lost_state_blocks_nothing() {
 	px 1 claim set kv libpaxos 0 && px 1 -t 1 wait kv ready && px 1 propose kv x &&
-		px 1 trim kv 25 -f && px 1 snapshot-installed kv 30 -f && is 26 field 1 first &&
+		px 1 trim kv 25 -f && px 1 snapshot-installed kv 30 -f && first_is 1 26 &&
 		px 1 claim set kv libpaxos 30 -f && px 1 status kv --check &&
 		refuses 3 "has not run since" px 1 -t 1 wait kv restored
 }

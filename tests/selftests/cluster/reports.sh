@@ -8,7 +8,6 @@ report() { at "$1" ./report "${@:2}"; } # node arguments...
 # The tool protects applications from what this part does in their place.
 force() { px "$@" --force; } # node arguments...
 sees() { comes_true 5 is "$3" report "$1" show "$2"; } # node other text
-first_is() { comes_true 10 is "$2" field "$1" first; } # node slot
 first_stays() { sleep 3 && is "$2" field "$1" first; } # node slot
 first_at_most() { [ "$(field "$1" first)" -le "$2" ]; } # node slot
 catches_up() { px "$1" -t 20 wait kv chosen "$(chosen 1)" && is_well "$1"; } # node

@@ -26,8 +26,8 @@ trims() {
 below_is_gone() {
 	local i
 	for i in 1 2 3; do
+		first_is $i $(($(trim_point) + 1)) || return
 		refuses 5 "the oldest is $(($(trim_point) + 1))" px $i learn kv --from 1 || return
-		is $(($(trim_point) + 1)) field $i first || return
 		is 50 sh -c "ip netns exec n$i paxosctl learn kv --raw | grep -c '^late '" || return
 	done
 }

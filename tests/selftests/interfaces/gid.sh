@@ -177,7 +177,7 @@ trims_too() {
 	paxosctl down kv && echo 'gid-snapshots = yes' >>/tmp/kv.conf && paxosctl up /tmp/kv.conf &&
 		paxosctl -t 60 wait kv ready && paxosctl status kv | grep "gid $users (may trim)" &&
 		refuses 2 'trim on each node' member paxosctl trim kv 1 --all &&
-		member paxosctl trim kv 1 && is 2 field_here first &&
+		member paxosctl trim kv 1 && comes_true 10 is 2 field_here first &&
 		refuses 2 'not permitted' member paxosctl leader transfer kv 1 &&
 		refuses 2 "or group id $users" as 65534 paxosctl trim kv 2
 }
