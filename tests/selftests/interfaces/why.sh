@@ -224,22 +224,31 @@ stands_still() {
 	is_well 1 && return $status
 }
 
-# Three turns that come 0.8 s late, with an election timeout of a second.
-comes_late() {
-	local fair status
-	px 1 status kv | grep "too busy" && return 1
+# stall COUNT: delay the engines COUNT times by 0.8 s, with an election timeout of a second.
+stall() {
+	local fair
 	if [ -e $fair_share ]; then
 		fair=$(cat $fair_share)
 		echo 0 >$fair_share
 	fi
 	# shellcheck disable=SC2016 # the inner shell's
-	for _ in 1 2 3; do
+	for _ in $(seq "$1"); do
 		chrt -f 50 bash -c 'end=$((${EPOCHREALTIME/./} + 800000))
 			while [ ${EPOCHREALTIME/./} -lt $end ]; do :; done'
 		sleep 1
 	done
 	[ ! "$fair" ] || echo "$fair" >$fair_share
-	is_well 1 || return
+	is_well 1
+}
+
+# A busy host also stalls the guest.  The restart clears the node's count of earlier stalls.
+one_stall_is_ignored() {
+	stop_node 1 && start_node 1 3 && is_well 1 && stall 1 && lacks "too busy" px 1 status kv
+}
+
+comes_late() {
+	local status
+	one_stall_is_ignored && stall 3 || return
 	comes_true 20 eval 'px 1 status kv | grep "reason: this host is too busy for its timeouts"'
 	status=$?
 	cat /tmp/comes
