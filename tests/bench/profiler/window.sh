@@ -6,7 +6,7 @@
 #	window.sh begin NODES			starts them; says where the kernel's functions are
 #	window.sh seal				the group gets a key
 #	window.sh WAY BY DEPTH BYTES		a load as cost.sh has them, of whose middle the
-#						plugin counts 100 ms; says what came out
+#						plugin counts 100 ms (paced: 10 s); prints the result
 . /bench/measure.sh
 
 if [ "$1" = begin ]; then
@@ -26,7 +26,11 @@ else
 	find_roles
 	fill_memory "$4"
 fi
+window_s=0.1
 case $1 in
+paced)
+	window_s=10
+	generate "${!2}" -d "$3" -s "$4" -i 5 -t 10500 | record "$1" >/tmp/load & ;;
 machine)
 	in_kernel "${!2}" updates thread 1 250 | record "$1" >/tmp/load & ;;
 paxos | library | blocking)
@@ -36,6 +40,6 @@ paxos | library | blocking)
 esac
 sleep 0.12
 probe mark
-sleep 0.1
+sleep $window_s
 probe mark
 wait $! && cat /tmp/load
