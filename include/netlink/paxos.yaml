@@ -707,7 +707,7 @@ definitions:
         name: journal-second-copy
         doc: >-
           the journal of this tie-breaker is full or almost full, because
-          KEEP_COPY forbids trimming slots that only one other host has
+          KEEP_COPY forbids trimming slots that too few other hosts have
       -
         name: journal-deleted
         doc: >-
@@ -989,7 +989,7 @@ attribute-sets:
         type: u8
         doc: >-
           Not 0: as a tie-breaker, this node refuses values rather than trim
-          slots that only one other host has; default 0
+          slots that too few other hosts have; default 0
       -
         name: backing-fd
         type: s32
@@ -1435,8 +1435,8 @@ attribute-sets:
         name: single-copy
         type: u64
         doc: >-
-          Only on a tie-breaker that has trimmed slots which just one other host
-          has. Their number; they end just before FIRST
+          Only on a tie-breaker that has trimmed slots which too few other hosts
+          have. Their number; they end just before FIRST
       -
         name: kernel
         type: u8

@@ -16,7 +16,7 @@
  * and the node makes room even without retain.  It then also skips, but only if it never leads: any
  * other node may be a new server, which should not count as a voter before it has the state.
  *
- * While a server is absent, a tie-breaker's log is the second copy of each acknowledged value.
+ * While servers are absent, a tie-breaker's log is a necessary copy of each acknowledged value.
  * second_copy_bound() limits every automatic trim for that reason.
  *
  * Runs under the engine lock, except for the completion callback retain_done().
@@ -230,31 +230,38 @@ static bool is_server(const struct paxos_group *group, u32 i)
 
 struct copies {
 	u32 servers;
-	u64 twice;		/* two of them have the log, or a snapshot, through this slot */
+	u64 enough;		/* enough of them have the log, or a snapshot, through this slot */
 };
 
-/* The servers' reports are late, so with @assume one that keeps up counts as having every slot. */
+/*
+ * A slot needs one more copy than the failures that the voters tolerate, or a copy on every server
+ * if there are fewer, but at least two.  The servers' reports are late, so with @assume one that
+ * keeps up counts as having every slot.
+ */
 static struct copies count_copies(const struct paxos_group *group, bool assume)
 {
 	const struct paxos_view *view = &group->published.view;
+	u64 highest[(PAXOS_VOTERS_MAX + 1) / 2] = {}, has;	/* in descending order */
 	struct copies copies = {};
-	u64 once = 0, has;
-	u32 i;
+	u32 i, k, needed;
 
 	for (i = 0; i < view->peers; i++) {
 		if (!is_server(group, i))
 			continue;
 		has = assume && view->peer[i].can_vote ? U64_MAX : view->peer[i].durable;
-		copies.twice = max(copies.twice, min(once, has));
-		once = max(once, has);
+		for (k = ARRAY_SIZE(highest) - 1; k; k--)
+			highest[k] = max(highest[k], min(highest[k - 1], has));
+		highest[0] = max(highest[0], has);
 		copies.servers++;
 	}
+	needed = min_t(u32, (view->voters + 1) / 2, copies.servers);
+	copies.enough = highest[max(needed, 2u) - 1];
 	return copies;
 }
 
 /*
- * A tie-breaker keeps the slots that only one server has, until just an eighth of its space is left
- * for the values that arrive during a trim.  It then gives up the fewest that are worth a trim.
+ * A tie-breaker keeps the slots that too few servers have, until only an eighth of its space is
+ * left for the values that arrive during a trim.  It then gives up the fewest that are worth it.
  */
 static u64 second_copy_bound(const struct paxos_group *group)
 {
@@ -265,15 +272,15 @@ static u64 second_copy_bound(const struct paxos_group *group)
 		return U64_MAX;
 	copies = count_copies(group, false);
 	if (READ_ONCE(group->retain.keep_copy))
-		return copies.twice;
+		return copies.enough;
 	/* No other server could use the slots; for a low journal, see trim_for_space(). */
 	if (copies.servers < 2 || paxos_journal_low(group->journal))
 		return U64_MAX;
 	if (!paxos_journal_uses(group->journal, 7))
-		return copies.twice;
+		return copies.enough;
 	least = max(least_useful_trim(&group->published.view) + 1,
 		    paxos_diskwork_checkpoint(&group->diskwork));
-	return max(copies.twice, least);
+	return max(copies.enough, least);
 }
 
 /* Does single-copy = refuse prevent a trim that is due? */
@@ -283,7 +290,7 @@ bool paxos_retain_keeps_copy(const struct paxos_group *group)
 	       !trim_through(group, second_copy_bound(group));
 }
 
-/* How many slots has this tie-breaker trimmed although only one server has them? */
+/* How many slots has this tie-breaker trimmed although too few servers have them? */
 u64 paxos_retain_single_copy(const struct paxos_group *group)
 {
 	const struct paxos_view *view = &group->published.view;
@@ -298,7 +305,7 @@ u64 paxos_retain_single_copy(const struct paxos_group *group)
 	 */
 	if (!group->retain.saved.serving && copies.servers < 2 && view->voters != 2)
 		return 0;
-	return view->trim - min(copies.twice, view->trim);
+	return view->trim - min(copies.enough, view->trim);
 }
 
 /*

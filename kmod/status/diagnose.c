@@ -134,7 +134,7 @@ static void explain_claim(const struct paxos_group *group, struct paxos_view *vi
 			   full, saved);
 	else if (lacks_space(view, room) && paxos_retain_keeps_copy(group))
 		set_reason(view, PAXOS_REASON_JOURNAL_SECOND_COPY,
-			   "the journal is %s: it keeps slots that only one server has, because single-copy = refuse",
+			   "the journal is %s: it keeps slots that too few servers have, because single-copy = refuse",
 			   full);
 }
 

@@ -264,7 +264,7 @@ struct ipc_status {
 	uint8_t priority;
 	bool never_lead;
 	bool keep_copy;
-	uint64_t single_copy;	/* only one host has this many slots before @first */
+	uint64_t single_copy;	/* too few hosts have this many slots before @first */
 	bool pinned;		/* this node leads because of a transfer, despite priorities */
 	bool slow_disk;
 	struct ipc_bad_link bad_link;

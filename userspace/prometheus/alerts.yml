@@ -71,8 +71,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Only one host has {{ $value }} acknowledged slots of group {{ $labels.group }}, which the tie-breaker on {{ $labels.instance }} had to trim
-          action: Run paxosctl status {{ $labels.group }} on that host to see the slots. Bring back or replace the missing server, and back up the other
+          summary: Too few hosts have {{ $value }} acknowledged slots of group {{ $labels.group }}, which the tie-breaker on {{ $labels.instance }} had to trim
+          action: Run paxosctl status {{ $labels.group }} on that host to see the slots. Bring back or replace the missing server, and back up a running one
 
       # Every node exports these for all members.
       - alert: PaxosApplicationError

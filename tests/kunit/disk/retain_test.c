@@ -404,6 +404,33 @@ static void a_setting_keeps_the_second_copy_in_a_full_journal(struct kunit *test
 	KUNIT_EXPECT_FALSE(test, paxos_retain_keeps_copy(group));
 }
 
+static void the_copies_outnumber_the_tolerated_failures(struct kunit *test)
+{
+	static const u64 durable[] = { 1500, 1700, 1600, 1400, 1300, 1200 };
+	static const struct { u8 voters, servers; u64 bound; } shapes[] = {
+		{ 3, 2, 1500 }, { 4, 3, 1600 }, { 5, 4, 1500 }, { 6, 5, 1500 }, { 7, 6, 1400 },
+		{ 5, 2, 1500 }, { 7, 3, 1500 }, { 5, 1, 0 },
+	};
+	struct paxos_group *group = with_absent_server(test, 0);
+	struct paxos_view *view = &group->published.view;
+	u32 i;
+
+	group->retain.keep_copy = true;
+	eighths_used = 8;
+	for (i = 0; i < ARRAY_SIZE(durable); i++) {
+		view->peer[B + i] = view->peer[B];
+		view->peer[B + i].durable = durable[i];
+	}
+	for (i = 0; i < ARRAY_SIZE(shapes); i++) {
+		view->voters = shapes[i].voters;
+		view->peers = 1 + shapes[i].servers;
+		view->trim = 0;
+		KUNIT_EXPECT_EQ(test, next_request(group), shapes[i].bound);
+		view->trim = 2000;
+		KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 2000 - shapes[i].bound);
+	}
+}
+
 static void a_raw_log_keeps_its_second_copy_too(struct kunit *test)
 {
 	struct paxos_group *group = with_absent_server(test, 1500);
@@ -479,6 +506,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(only_a_node_that_never_leads_skips_to_a_saved_slot),
 	KUNIT_CASE(the_second_copy_is_given_up_late_and_in_small_steps),
 	KUNIT_CASE(a_setting_keeps_the_second_copy_in_a_full_journal),
+	KUNIT_CASE(the_copies_outnumber_the_tolerated_failures),
 	KUNIT_CASE(a_raw_log_keeps_its_second_copy_too),
 	KUNIT_CASE(a_trim_for_space_ends_at_a_kept_table_near_the_middle),
 	KUNIT_CASE(a_half_full_tie_breaker_asks_for_a_save),

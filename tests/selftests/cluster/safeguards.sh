@@ -186,6 +186,33 @@ ok "the other server can then be lost" loses_nothing
 begin "single-copy = allow"
 ok "a reload lets the group continue" a_reload_allows_it
 
+# Servers 1 and 2 are one site, servers 3 and 4 another, and node 5 is the tie-breaker.
+without_a_site() {
+	local i
+	rm -f /tmp/host?/kv.img
+	for i in 1 2 3 4 5; do
+		write_conf $i 1 2 3 4 5 &&
+			sed -i "s,^device.*,device = /tmp/host$i/kv.img\\nsingle-copy = refuse,
+				/^.peer 5/a leader = never" "$(conf $i)" &&
+			px $i init "$(conf $i)" --size "$((i == 2 ? 32 : 16))M" --force || return
+	done
+	for i in 1 2 3 4; do
+		px $i wait kv ready && px $i claim set kv libpaxos 0 --force || return
+	done
+	lead 1 && sleep 2 && stop_node 3 && stop_node 4 && ! write_and_save 20 &&
+		is 1 field 5 first && is journal-second-copy field 5 reason_code
+}
+
+loses_a_site() {
+	local slot
+	slot=$(chosen 1) && stop_node 1 && stop_node 2 && stop_node 5 && px 5 up "$(conf 5)" &&
+		px 3 up "$(conf 3)" && px 4 up "$(conf 4)" && px 3 -t 20 wait kv chosen "$slot"
+}
+
+begin "two sites and a tie-breaker"
+ok "the tie-breaker keeps what only one site has" without_a_site
+ok "that site can then be lost" loses_a_site
+
 begin "end of safeguards"
 rm -f /tmp/host?/kv.img
 ok "no kernel warning" no_warning

@@ -59,7 +59,7 @@ const struct field status_fields[] = {
 	  .help = "Newest log format that the module supports; 0 if not reported." },
 	{ MEMBER(keep_copy), .key = "keep_copy" },
 	{ MEMBER(single_copy), .metric = "paxos_single_copy_slots",
-	  .help = "Slots that this tie-breaker has trimmed, and that only one host has." },
+	  .help = "Slots that this tie-breaker has trimmed, and that too few hosts have." },
 };
 
 const struct field *field_at(size_t offset)

@@ -143,7 +143,8 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 
 	text[0] = '\0';
 	if (status->single_copy)
-		fprintf(file, "; only one host has slots %" PRIu64 " to %" PRIu64,
+		fprintf(file, "; %s slots %" PRIu64 " to %" PRIu64,
+			status->voters < 5 ? "only one host has" : "too few hosts have",
 			status->first - status->single_copy, status->first - 1);
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		for (const struct replica *replica = app.replica; replica->node; replica++) {

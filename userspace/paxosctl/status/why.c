@@ -193,7 +193,7 @@ static bool say_second_copy(json_t *list, const struct ipc_status *status)
 	    !(absent && status->never_lead && !log_is_reserved(status) && !status->claims &&
 	      journal_fills(status) && !journal_full(status)))
 		return false;
-	say(list, "bring back or replace the missing server, and back up the other: acknowledged values that this node trims are lost if that server is lost");
+	say(list, "bring back or replace the missing server, and back up a running one: acknowledged values that this node trims are lost if the running servers are lost");
 	if (keeps)
 		say(list, "only to accept that risk and resume commits, set single-copy = allow on this node and reload");
 	return keeps || !journal_full(status);
