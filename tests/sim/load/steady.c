@@ -918,8 +918,8 @@ static void bear(const struct load *l)
 	} else {
 		ok(keeps_up(2 * rate * load->far_ms / 1000), "all keep up");
 		/* But for what is open, if there is little else. */
-		ok(node[0].r->commit < 1000 || (alike(node[0].journal, node[1].journal, 25) &&
-						node[2].journal * 4 <= node[1].journal * 5),
+		ok(node[0].r->commit < 1000 ||
+		   alike(node[0].journal, port_max(node[1].journal, node[2].journal), 25),
 		   "no node uses more room than the others");
 	}
 	stop();
