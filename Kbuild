@@ -20,7 +20,7 @@ paxos-y := $(addprefix kmod/, \
 	main.o api.o buf.o container.o exports.o extack.o group.o groups.o learners.o pins.o \
 	request.o trace.o)
 paxos-y += $(addprefix kmod/engine/, \
-	claims.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o receive.o \
+	backing.o claims.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o receive.o \
 	reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
 paxos-y += $(addprefix kmod/machine/, \
 	api.o checkpoints.o driver.o link.o sm.o space.o updates.o)
@@ -74,6 +74,7 @@ ccflags-y += $(call probe,rb_add_cached,linux/rbtree.h,PAXOS_HAVE_RB_ADD_CACHED)
 ccflags-y += $(call probe,nla_strscpy,net/netlink.h,PAXOS_HAVE_NLA_STRSCPY)
 ccflags-y += $(call probe,cgroup_bpf_enabled_key;,linux/bpf-cgroup.h,PAXOS_HAVE_ONE_CGROUP_BPF_KEY)
 ccflags-y += $(call probe,CGROUP_UDP4_SENDMSG,linux/bpf-cgroup.h,PAXOS_HAVE_CGROUP_BPF_TYPES)
+ccflags-y += $(call probe,blkdev_issue_flush.*gfp_t,linux/blkdev.h,PAXOS_HAVE_FLUSH_WITH_GFP)
 ccflags-y += $(call probe,bdev_nr_bytes,linux/blkdev.h,PAXOS_HAVE_BDEV_NR_BYTES)
 ccflags-y += $(call probe,bio_init.*block_device,linux/bio.h,PAXOS_HAVE_BIO_INIT_WITH_BDEV)
 ccflags-y += $(call probe,register_random_vmfork_notifier,linux/random.h,PAXOS_HAVE_VMFORK_NOTIFIER)

@@ -14,6 +14,7 @@
 #include <linux/freezer.h>
 #include <linux/hrtimer.h>
 #include <linux/netlink.h>
+#include <linux/version.h>
 #include <net/genetlink.h>
 
 #ifndef PAXOS_HAVE_RB_ADD_CACHED
@@ -61,6 +62,19 @@ static inline void paxos_bio_init(struct bio *bio, struct block_device *bdev, st
 #ifndef PAXOS_HAVE_BDEV_NR_BYTES
 #define bdev_nr_bytes(bdev)	i_size_read((bdev)->bd_inode)
 #endif
+
+#ifdef PAXOS_HAVE_FLUSH_WITH_GFP
+#include <linux/blkdev.h>
+
+#define blkdev_issue_flush(bdev)	blkdev_issue_flush(bdev, GFP_NOIO)
+#endif
+
+/*
+ * Does fdatasync always flush the disk's cache, and report a failure of that flush?  No header
+ * shows this, so these are the oldest versions whose source was checked (disk/README.md).
+ */
+#define PAXOS_EXT4_ALWAYS_FLUSHES	(LINUX_VERSION_CODE >= KERNEL_VERSION(7, 3, 0))
+#define PAXOS_XFS_ALWAYS_FLUSHES	(LINUX_VERSION_CODE >= KERNEL_VERSION(6, 1, 0))
 
 #ifdef PAXOS_HAVE_UDP_NOBLOCK
 #include <net/udp.h>

@@ -315,13 +315,6 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 	return err;
 }
 
-/* In this order, the loop device drops the last reference to its file, without a delay. */
-static void close_disk(struct paxos_group *group)
-{
-	paxos_backing_close(&group->backing);
-	paxos_journal_close(group->journal);
-}
-
 /* Undo what paxos_group_create() did: the device and the name are free on return. */
 static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 {
@@ -329,7 +322,7 @@ static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 		kthread_stop(group->thread);
 	paxos_socket_close(&group->transmit.socket);
 	paxos_resume_unwatch(group);
-	close_disk(group);
+	paxos_backing_close(&group->backing, group->journal);
 	mutex_lock(&pn->lock);
 	paxos_group_unlist(pn, group);
 	mutex_unlock(&pn->lock);
@@ -433,7 +426,7 @@ int paxos_group_create(struct net *net, struct paxos_group_request *request,
 close_socket:
 	paxos_socket_close(&group->transmit.socket);
 close_journal:
-	close_disk(group);
+	paxos_backing_close(&group->backing, group->journal);
 unlist:
 	mutex_lock(&pn->lock);
 	paxos_group_unlist(pn, group);
@@ -480,7 +473,7 @@ static void end_work(struct work_struct *work)
 	paxos_link_wake(&group->link);
 	paxos_log_free(group->log);
 	paxos_resume_unwatch(group);
-	close_disk(group);
+	paxos_backing_close(&group->backing, group->journal);
 	pr_info("group %s: stopped; datagrams: %llu received, %llu malformed, %llu foreign, %llu dropped for lack of memory, %llu sent, %llu unsent\n",
 		group->name, count[PAXOS_STATS_A_RECEIVED], count[PAXOS_STATS_A_MALFORMED],
 		count[PAXOS_STATS_A_FOREIGN], count[PAXOS_STATS_A_NO_MEMORY],

@@ -7,7 +7,8 @@
  * write is in flight, and all records that arrive meanwhile share the next one (group commit).  A
  * batch is encoded into one buffer under the engine lock.  It is submitted as one bio after the
  * lock is dropped, so that a hung device blocks only the engine thread.  The bio has FUA but no
- * PREFLUSH, because everything that the batch depends on is already durable.
+ * PREFLUSH, because everything that the batch depends on is already durable.  For a journal in a
+ * file, ../engine/backing.c can replace FUA with a cheaper flush.
  *
  * A batch may need memory: the large buffer, or a chunk of the slot index.  If the allocation
  * fails, the engine keeps the batch and retries.  A journal that backs storage allocates all of
@@ -202,7 +203,7 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
  */
 void paxos_journal_close(struct paxos_journal *journal)
 {
-	/* write_end_io() drops its reference only after its last use of the journal. */
+	/* paxos_journal_written() drops its reference only after its last use of the journal. */
 	if (!atomic_dec_and_test(&journal->users))
 		wait_for_completion(&journal->unused);
 	/* This waits for the read-ahead, which needs the device. */
@@ -236,6 +237,19 @@ void paxos_journal_on_complete(struct paxos_journal *journal, void (*wake)(void 
 {
 	journal->wake = wake;
 	journal->wake_data = data;
+}
+
+/**
+ * paxos_journal_set_flush() - make batches durable by a callback instead of FUA
+ * @journal: open journal with no write in flight
+ * @flush: called from any context with the offset of a batch that has reached the device's cache;
+ *	must arrange for paxos_journal_written() once the batch is durable
+ * @data: first argument of @flush; must stay valid until paxos_journal_close() returns
+ */
+void paxos_journal_set_flush(struct paxos_journal *journal, void (*flush)(void *, u64), void *data)
+{
+	journal->flush = flush;
+	journal->flush_data = data;
 }
 
 /**
@@ -447,11 +461,9 @@ static void count_write(struct paxos_journal *journal)
 	paxos_sizing_measure(&journal->sizing, journal->flight.bytes, took_us);
 }
 
-static void write_end_io(struct bio *bio)
+/* The batch in flight is durable, or has failed with @err.  Any context. */
+void paxos_journal_written(struct paxos_journal *journal, int err)
 {
-	struct paxos_journal *journal = bio->bi_private;
-	int err = blk_status_to_errno(bio->bi_status);
-
 	trace_paxos_journal_written(journal->path, journal->flight.sequence,
 				    journal->flight.bytes, err);
 	if (err) {
@@ -465,6 +477,17 @@ static void write_end_io(struct bio *bio)
 	wake_engine(journal);
 	if (atomic_dec_and_test(&journal->users))
 		complete(&journal->unused);
+}
+
+static void write_end_io(struct bio *bio)
+{
+	struct paxos_journal *journal = bio->bi_private;
+	int err = blk_status_to_errno(bio->bi_status);
+
+	if (journal->flush && !err)
+		journal->flush(journal->flush_data, journal->flight.address);
+	else
+		paxos_journal_written(journal, err);
 }
 
 /**
@@ -524,7 +547,7 @@ void paxos_journal_submit(struct paxos_journal *journal)
 	 * exempts the write from writeback throttling.
 	 */
 	bio_init(&journal->bio, journal->device.bdev, journal->flight.vecs, blocks,
-		 REQ_OP_WRITE | REQ_SYNC | REQ_IDLE | REQ_FUA);
+		 REQ_OP_WRITE | REQ_SYNC | REQ_IDLE | (journal->flush ? 0 : REQ_FUA));
 	journal->bio.bi_iter.bi_sector = journal->flight.address >> SECTOR_SHIFT;
 	journal->bio.bi_end_io = write_end_io;
 	journal->bio.bi_private = journal;
@@ -547,7 +570,7 @@ void paxos_journal_submit(struct paxos_journal *journal)
  */
 bool paxos_journal_busy(const struct paxos_journal *journal)
 {
-	/* Pairs with write_end_io(). */
+	/* Pairs with paxos_journal_written(). */
 	return smp_load_acquire(&journal->busy);
 }
 

@@ -85,6 +85,10 @@ void paxos_journal_set_stats(struct paxos_journal *journal, struct paxos_stats *
 /* Set the callback for completed writes.  It runs in any context, and must only wake a thread. */
 void paxos_journal_on_complete(struct paxos_journal *journal, void (*wake)(void *), void *data);
 
+/* Replace FUA with a callback, which reports its result through paxos_journal_written(). */
+void paxos_journal_set_flush(struct paxos_journal *journal, void (*flush)(void *, u64), void *data);
+void paxos_journal_written(struct paxos_journal *journal, int err);
+
 /*
  * Write @batch as one FUA bio; the journal must not be busy.  paxos_journal_prepare() runs under
  * the engine lock, encodes the batch and restarts it with the next sequence number.  If it

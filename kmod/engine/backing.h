@@ -12,6 +12,11 @@
 #include <linux/file.h>
 #include <linux/fs.h>
 #include <linux/netlink.h>
+#include <linux/workqueue.h>
+
+struct paxos_journal;
+
+extern struct workqueue_struct *paxos_flush_workqueue;
 
 /* The journal's error once the file is deleted.  No block device reports it. */
 #define PAXOS_BACKING_DELETED	(-EIDRM)
@@ -19,30 +24,18 @@
 struct paxos_backing {
 	struct file *file;		/* NULL: none was given */
 	loff_t size;			/* at the start */
+
+	/* For flushing batches. */
+	struct file *own;		/* @file, opened again; NULL: the loop driver flushes */
+	struct paxos_journal *journal;
+	struct work_struct work;
+	u64 offset;			/* of the batch in flight */
+	pgoff_t dropped_end;		/* the end of the last range of drop_large_folios() */
 };
 
-/* Watch the current task's file @fd, unless that is negative. */
-static inline int paxos_backing_open(struct paxos_backing *backing, int fd,
-				     struct netlink_ext_ack *extack)
-{
-	if (fd < 0)
-		return 0;
-	backing->file = fget(fd);
-	if (backing->file && S_ISREG(file_inode(backing->file)->i_mode)) {
-		backing->size = i_size_read(backing->file->f_mapping->host);
-		return 0;
-	}
-	NL_SET_ERR_MSG(extack, "the backing file must be an open regular file");
-	return -EBADF;
-}
-
-/* Also needed after paxos_backing_open() has failed. */
-static inline void paxos_backing_close(struct paxos_backing *backing)
-{
-	if (backing->file)
-		fput(backing->file);
-	backing->file = NULL;
-}
+int paxos_backing_open(struct paxos_backing *backing, int fd, struct netlink_ext_ack *extack);
+void paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal);
+void paxos_backing_close(struct paxos_backing *backing, struct paxos_journal *journal);
 
 /* The error with which the journal must fail, or 0. */
 static inline int paxos_backing_error(const struct paxos_backing *backing)

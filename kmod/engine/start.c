@@ -116,6 +116,8 @@ void paxos_engine_start(struct paxos_group *group)
 		err = paxos_journal_begin(group->journal, group->nonce);
 		why = "cannot write the superblocks";
 	}
+	if (!err)
+		paxos_backing_start(&group->backing, group->journal);
 	if (paxos_resumed(&group->resume))
 		fail_start(group, PAXOS_REASON_VM_RESTORED, PAXOS_RESUMED_REASON, 0);
 	else if (err == -EUCLEAN)

@@ -4,7 +4,7 @@
 import shlex
 import uuid
 
-from common import INSTALL_KEY, KEY_FILE
+from common import INSTALL_KEY, KEY_FILE, on_each
 
 
 class Group:
@@ -35,3 +35,26 @@ class Group:
 
     def _batch(self, lines):
         return f"printf '%s\\n' {shlex.join(lines)} | {self.paxosctl} -B -"
+
+
+class DefaultGroup:
+    """The group as the guide creates it, without options.  Its files are below a mount point."""
+
+    def __init__(self, lab, mount_point):
+        self.lab = lab
+        self.prepare = (
+            "printf '10.77.0.%d host%d\\n' 1 1 2 2 3 3 >>/etc/hosts && insmod /paxos.ko &&"
+            f" for d in /etc/paxos /var/lib; do mkdir -p $d {mount_point}$d &&"
+            f" mount --bind {mount_point}$d $d || exit; done")
+
+    def create(self):
+        create = "paxosctl create kv host1 host2 host3"
+        on_each(lambda host: self.lab.must(host, self.prepare))
+        self.lab.must(1, create, 300)
+        key = self.lab.must(1, "cat /etc/paxos/kv.key").strip()
+        copy = f"(umask 077 && echo {shlex.quote(key)} >/etc/paxos/kv.key)"
+        on_each(lambda host: self.lab.must(host, f"{copy} && {create}", 300), (2, 3))
+        on_each(lambda host: self.lab.must(host, "paxosctl -t 60 wait kv ready"))
+
+    def start(self, host):
+        self.lab.must(host, f"{self.prepare} && paxosctl up kv")

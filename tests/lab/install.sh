@@ -33,10 +33,11 @@ declare -A packages=(
 	# make check and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[check]="git ccache linux-source flex bison bc lz4 libssl-dev
 		 sparse clang $sanitizers llvm
-		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev"
+		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
+		 xfsprogs"
 
 	# make bench: what it is compared with
-	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs"
+	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs xfsprogs"
 
 	# the tier redis-clients, which installs these itself
 	[apps]="python3-celery python3-rq ruby-sidekiq"

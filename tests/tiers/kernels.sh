@@ -13,7 +13,8 @@ add_tier kernels stock-trixie 500 "Debian 13: the cluster tests and the quick lo
 	LONG=1, the tests of stock-sid."
 add_tier kernels stock-trixie-backports 500 "Debian 13's backports: the tests of stock-trixie."
 add_tier kernels stock-bullseye 400 "Debian 11's 5.10, which takes the old side of every probe in
-	Kbuild: the cluster tests and fragmented memory. The lock module is only compiled."
+	Kbuild: the cluster tests, fragmented memory and the tier datasync. The lock module is only
+	compiled."
 add_tier kernels toolchains 400 "The modules build with clang, and the tools with clang, musl and
 	_FORTIFY_SOURCE=3."
 add_tier kernels stock-oldest 200 "The modules build for the oldest 6.1 in Debian 12's archive."
@@ -50,7 +51,7 @@ some_selftests_on() { # kernel
 		lock_tests_on "$1" --virtual-time
 }
 
-tier_stock-sid() { all_selftests_on stock-sid; }
+tier_stock-sid() { all_selftests_on stock-sid && datasync_on stock-sid; }
 tier_stock-trixie() { "$(sized some all)_selftests_on" stock-trixie; }
 tier_stock-trixie-backports() { "$(sized some all)_selftests_on" stock-trixie-backports; }
 tier_stock-oldest() { builds_for stock-oldest; }
@@ -61,7 +62,7 @@ tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest;
 tier_stock-bullseye() {
 	builds_for stock-bullseye &&
 		selftests stock-bullseye full 2700 "$cluster_parts features teardown" &&
-		fragmented_on stock-bullseye &&
+		fragmented_on stock-bullseye && datasync_on stock-bullseye &&
 		test -e "$(modules stock-bullseye tests/system/locks-everywhere.mutant)/paxos_lock.ko" &&
 		echo "ok - the lock module compiles with these headers"
 }

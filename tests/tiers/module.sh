@@ -31,6 +31,8 @@ add_tier lab storage-long 150 "Flipped bits, and every flush point of a run. Siz
 	LONG=1, 500."
 add_tier lab files 50 "Nodes on files, and the sandbox: locking, cleanup after kills, and full or
 	frozen file systems."
+add_tier check datasync 25 "A commit to a file on ext4 or XFS takes one write. A write error, a
+	freeze and a deletion stop the commits."
 add_tier lab startup 60 "Recovery time, compared with the disk's read speed. Size: 100,000 slots;
 	with LONG=1, a million."
 add_tier long steady 150 "Under a constant load that every node can sustain, no node lags and the
@@ -138,6 +140,15 @@ tier_files() {
 	in_guest stock lab 900 "files sandbox" --virtual-time --file /sbin/mkfs.ext4:/bin/ \
 		--file /sbin/losetup:/bin/losetup-full
 }
+
+datasync_on() { # kernel
+	local xfs
+	xfs=$(tests/lab/xfs-files "$1" | sed 's/^/--file=/')
+	# shellcheck disable=SC2086 # several words
+	in_guest "$1" full 600 datasync --virtual-time --file /sbin/mkfs.ext4:/bin/ $xfs
+}
+
+tier_datasync() { datasync_on stock; }
 
 tier_reused() {
 	tests/lab/install.sh disks && in_guest stock lab 900 reused --virtual-time \

@@ -14,10 +14,11 @@ add_tier lab upgrades 700 "A rolling upgrade from 0.2.0 under load, rollback and
 	group mixed with 0.3.0 works under loss."
 add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
 	is rolled back; with LONG=1, all."
-add_tier lab powercuts-long 430 "Power cuts of nodes on disks, and on files on ext4. Size: 9 and 2;
-	with LONG=1, 200 and 10."
-add_tier lab powercuts-mutants 200 "The power cuts expose a module that omits REQ_FUA, and loop
-	devices that drop flushes."
+add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on ext4 and XFS, and
+	of a group that was created without options. Size: 9, 2, 2 and 1; with LONG=1, 200, 20, 20
+	and 1."
+add_tier lab powercuts-mutants 200 "The power cuts expose a module that omits REQ_FUA, and one
+	that omits the fdatasync of a file."
 add_tier lab operator 400 "Seeded sequences of procedures and mistakes, under load. Further seeds
 	run the procedure commands with each kind of application. Size: 13 and 7 seeds; with LONG=1,
 	113 and 40."
@@ -59,7 +60,9 @@ tier_powercuts() { with_module stock tests/system/powercuts 2; }
 
 tier_powercuts-long() {
 	with_module stock tests/system/powercuts "$(sized 9 200)" &&
-		with_module stock tests/system/powercuts "$(sized 2 10)" --file
+		with_module stock tests/system/powercuts "$(sized 2 20)" --file ext4 &&
+		with_module stock tests/system/powercuts "$(sized 2 20)" --file xfs &&
+		with_module stock tests/system/powercuts 1 --all --create
 }
 
 tier_bench-hosts() { tests/lab/install.sh ssh && with_module stock tests/bench/remote/test; }
@@ -100,7 +103,8 @@ tier_powercuts-mutants() {
 	local module
 	module=$(modules stock tests/system/no-fua.mutant) || return
 	fails_powercuts "a module without REQ_FUA" --module "$module"
-	with_module stock fails_powercuts "a loop device that drops flushes" --file --no-flush
+	module=$(modules stock tests/system/no-fdatasync.mutant) || return
+	fails_powercuts "a module without fdatasync" --module "$module" --file ext4
 }
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
