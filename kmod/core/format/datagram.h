@@ -62,6 +62,11 @@ struct paxos_wire_hdr {
  * that the sender's inbox holds, in this unit.  Versions before 0.3.0 send 0, and ignore the value.
  */
 #define PAXOS_WIRE_WINDOW_UNIT	(64u << 10)
+/*
+ * ORed with that window: the acknowledgment can wait for the receiver's next message.  Versions
+ * before 0.5.0 read a window above their own limit, and acknowledge as usual.
+ */
+#define PAXOS_WIRE_ACK_LAZY	0x4000u
 #define PAXOS_ACK_WORDS		5u
 
 /*

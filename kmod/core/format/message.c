@@ -60,6 +60,17 @@ bool paxos_message_is_tracked(u8 type)
 	       type != PAXOS_REPORT;
 }
 
+/* True if the encoded @body is a HEARTBEAT that gets no reply. */
+bool paxos_message_is_commit_notice(u8 type, const u8 *body, u32 length)
+{
+	struct paxos_wire_body wire;
+
+	if (type != PAXOS_HEARTBEAT || length != sizeof(wire))
+		return false;
+	memcpy(&wire, body, sizeof(wire));
+	return le16_to_cpu(wire.flags) & PAXOS_FLAG_QUIET;
+}
+
 /* The start of an entry item inside a message, where it may have any alignment. */
 #pragma pack(push, 1)
 struct packed_item {

@@ -441,5 +441,6 @@ bool paxos_message_has_entries(u8 type);
 bool paxos_message_is_bulk(u8 type);
 bool paxos_message_has_priority(u8 type);
 bool paxos_message_is_tracked(u8 type);
+bool paxos_message_is_commit_notice(u8 type, const u8 *body, u32 length);
 
 #endif /* _PAXOS_CORE_MESSAGE_H */

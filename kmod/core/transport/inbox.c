@@ -352,8 +352,8 @@ bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_miss
 	return false;
 }
 
-/* Remember to acknowledge the datagram with @counter. */
-void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, u64 now_us)
+/* Remember to acknowledge the datagram with @counter.  A @lazy one starts no timer. */
+void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, bool lazy, u64 now_us)
 {
 	struct paxos_arrivals *word = inbox->arrivals, new = { .index = (u32)counter / 32 };
 	u32 i;
@@ -370,8 +370,12 @@ void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, u64 now_us)
 	word[0] = new;
 	inbox->arrived_us = now_us;
 	/* Report each word about twice before it is replaced, because an ACK can be lost. */
-	schedule_ack(inbox, inbox->unreported > PAXOS_ACK_WORDS / 2 ?
-			    now_us : now_us + PAXOS_ACK_DELAY_US);
+	if (inbox->unreported > PAXOS_ACK_WORDS / 2)
+		schedule_ack(inbox, now_us);
+	else if (lazy)
+		inbox->lazy = true;
+	else
+		schedule_ack(inbox, now_us + PAXOS_ACK_DELAY_US);
 }
 
 /* Write an acknowledgment for the peer, whose id is @node. */
@@ -387,6 +391,7 @@ void paxos_inbox_ack(struct paxos_inbox *inbox, u16 node, u64 now_us, struct pax
 		ack->word[i].bits = cpu_to_le32(inbox->arrivals[i].bits);
 	}
 	inbox->unreported = 0;
+	inbox->lazy = false;
 	inbox->acked_us = now_us;
 	inbox->ack_us = PAXOS_NEVER;
 }

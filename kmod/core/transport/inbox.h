@@ -52,6 +52,7 @@ struct paxos_inbox {
 
 	struct paxos_arrivals arrivals[PAXOS_ACK_WORDS];	/* the most recent first */
 	u8 unreported;			/* elements of @arrivals changed since the last ACK */
+	bool lazy;			/* the next message must carry an ACK */
 	u64 arrived_us;			/* when the latest datagram arrived */
 	u64 acked_us;			/* when the last ACK was sent */
 	u64 ack_us;			/* when the next ACK is due; ~0: never */
@@ -81,7 +82,7 @@ bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx);
 void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_message *rx, u64 now_us);
 bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_missing_request *ask);
 
-void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, u64 now_us);
+void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, bool lazy, u64 now_us);
 void paxos_inbox_ack(struct paxos_inbox *inbox, u16 node, u64 now_us, struct paxos_wire_ack *ack);
 
 /* Results of paxos_inbox_take().  Only a datagram that was taken may be acknowledged. */

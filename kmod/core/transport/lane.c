@@ -179,7 +179,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 }
 
 /* Returns a mask in which bit n is set if @ack reports the datagram with counter @counter + n. */
-static u32 acked_mask(const struct paxos_wire_ack *ack, u32 counter)
+u32 paxos_acked_mask(const struct paxos_wire_ack *ack, u32 counter)
 {
 	u32 bits = 0, i;
 	int offset;
@@ -249,7 +249,7 @@ static void mark_acked(struct paxos_path *path, struct paxos_lane *lane,
 static void check_suspect(struct paxos_path *path, struct paxos_lane *lane,
 			  const struct paxos_wire_ack *ack)
 {
-	if (!lane->suspected || !(acked_mask(ack, lane->suspect) & 1))
+	if (!lane->suspected || !(paxos_acked_mask(ack, lane->suspect) & 1))
 		return;
 	lane->suspected = false;
 	lane->rtt.reordering += lane->rtt.reordering < REORDERING_MAX;
@@ -269,9 +269,11 @@ u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 	u32 i, acked, newest;
 
 	check_suspect(path, lane, ack);
+	if (!paxos_lane_has_inflight(lane))
+		return 0;
 	for (i = lane->flight_head; i != lane->flight_tail; i++) {
 		flight = flight_at(lane, i);
-		acked = flight->pending & acked_mask(ack, flight->counter);
+		acked = flight->pending & paxos_acked_mask(ack, flight->counter);
 		if (!acked && ack_ends_before(ack, flight->counter))
 			break;
 		if (!acked)

@@ -57,6 +57,7 @@ void paxos_lane_resend(struct paxos_lane *lane, u32 index, u32 frags);
 struct paxos_outgoing *paxos_lane_next(struct paxos_lane *lane);
 void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_burst *burst, u64 counter, u64 now_us);
+u32 paxos_acked_mask(const struct paxos_wire_ack *ack, u32 counter);
 u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_wire_ack *ack, u64 now_us);
 u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 max_us);

@@ -43,6 +43,13 @@ static void set_member(u32 *mask, u32 member, bool on)
 	*mask = (*mask & ~(1u << member)) | (u32)on << member;
 }
 
+static void drop_lazy_notice(struct paxos_path *path)
+{
+	if (path->lazy.buf)
+		paxos_buf_put(path->lazy.buf);
+	path->lazy.buf = NULL;
+}
+
 void paxos_paths_init(struct paxos_paths *paths, u64 heartbeat_us, u64 election_us)
 {
 	paths->timeout_us = election_us;
@@ -58,6 +65,7 @@ void paxos_paths_close(struct paxos_paths *paths, u32 member)
 	paths->link[member] = (struct paxos_link) {};
 	if (!path)
 		return;
+	drop_lazy_notice(path);
 	paxos_lane_clear(path, &path->control);
 	paxos_lane_clear(path, &path->bulk);
 	paxos_inbox_exit(&path->inbox);
@@ -187,6 +195,17 @@ static bool has_space(struct paxos_path *path, struct paxos_lane *lane, u32 leng
 	       QUEUED_WINDOWS * path->congestion.ceiling;
 }
 
+/*
+ * Can a commit notice do without an ACK datagram and a timer?  It can if it carries the first
+ * acknowledgment of the peer's last message.  If the notice is lost, the peer retransmits that
+ * message, and paxos_paths_receive() then repeats the notice.
+ */
+static bool may_be_lazy(const struct paxos_path *path)
+{
+	return path->inbox.unreported && path->inbox.ack_us != PAXOS_NEVER && !is_busy(path) &&
+	       !path->lost && !path->lazy.buf;
+}
+
 /**
  * paxos_paths_send() - queue a message
  * @paths: the paths of the replica
@@ -203,6 +222,7 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 		     u64 now_us)
 {
 	u32 number = paxos_paths_number(paths), nodes = port_popcount(to), refused = 0, member;
+	bool notice = paxos_message_is_commit_notice(type, paxos_buf_data(body), length), lazy;
 	bool bulk = paxos_is_bulk(type, length);
 	struct paxos_outgoing *out;
 	struct paxos_path *path;
@@ -218,6 +238,7 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 		}
 		if (!is_busy(path) || !is_reliable(path))
 			path->heard_us = now_us;
+		lazy = notice && may_be_lazy(path);
 		out = paxos_lane_at(lane, lane->tail++);
 		*out = (struct paxos_outgoing) {
 			.buf = body, .message = number, .queued_us = now_us, .length = length,
@@ -233,6 +254,9 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 			path->last_bulk = number;
 			path->waiting_bytes += length;
 			path->channel.credit += length;
+		} else if (lazy) {
+			out->after = PAXOS_WIRE_ACK_LAZY;
+			path->inbox.ack_us = now_us;
 		}
 		update_masks(paths, member);
 	}
@@ -301,7 +325,7 @@ static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *
 		.body = paxos_buf_data(out->buf),
 		.length = out->length,
 		.size = out->size,
-		.after = lane == &path->bulk ? out->after : ADVERTISED,
+		.after = out->after | (lane == &path->bulk ? 0 : ADVERTISED),
 		.type = out->type,
 		.frags = out->frags,
 		.first = first,
@@ -397,9 +421,9 @@ bool paxos_paths_ack(struct paxos_paths *paths, u32 member, u16 node, u64 now_us
 {
 	struct paxos_inbox *inbox = paths->path[member] ? &paths->path[member]->inbox : NULL;
 
-	if (!inbox || inbox->ack_us == PAXOS_NEVER ||
+	if (!inbox || (inbox->ack_us == PAXOS_NEVER && !inbox->unreported) ||
 	    (now_us < inbox->ack_us && now_us - inbox->acked_us < PIGGYBACK_US &&
-	     inbox->unreported < PAXOS_ACK_WORDS / 2))
+	     inbox->unreported < PAXOS_ACK_WORDS / 2 && !inbox->lazy))
 		return false;
 	paxos_inbox_ack(inbox, node, now_us, ack);
 	return true;
@@ -423,6 +447,13 @@ void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst
 		if (!paxos_message_is_tracked(burst->type))
 			continue;
 		lane = burst->bulk ? &path->bulk : &path->control;
+		if (!burst->bulk && burst->after & PAXOS_WIRE_ACK_LAZY) {
+			path->lazy.buf = paxos_lane_at(lane, lane->head)->buf;
+			path->lazy.counter = counter;
+			paxos_buf_get(path->lazy.buf);
+			paxos_lane_retire(path, lane);
+			continue;
+		}
 		paxos_lane_sent(path, lane, burst, counter, now_us);
 		if (!is_reliable(path) && burst->frags == 1 && lane->head + 1 == lane->tail)
 			paxos_lane_retire(path, lane);
@@ -525,6 +556,7 @@ static void update_patience(const struct paxos_paths *paths, struct paxos_path *
  */
 static void abandon_path(struct paxos_path *path)
 {
+	drop_lazy_notice(path);
 	paxos_lane_clear(path, &path->control);
 	paxos_lane_clear(path, &path->bulk);
 	paxos_channel_discard(&path->channel);
@@ -590,6 +622,8 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 		abandon_path(path);
 	path->heard_us = now_us;
 	path->consumes |= ack->consumed != 0;
+	if (path->lazy.buf && paxos_acked_mask(ack, path->lazy.counter) & 1)
+		drop_lazy_notice(path);
 	paxos_lane_acked(path, control, ack, now_us);
 	while (control->head != control->started && !paxos_lane_at(control, control->head)->unacked)
 		paxos_lane_retire(path, control);
@@ -614,7 +648,10 @@ static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_
 		if (le16_to_cpu(ack.node) != datagram->hdr.to)
 			continue;
 		on_ack(paths, paths->path[member], &ack, now_us);
-		update_masks(paths, member);
+		if (is_busy(paths->path[member]) || paths->path[member]->channel.first)
+			update_masks(paths, member);
+		else
+			set_member(&paths->backlogged, member, false);
 		return;
 	}
 }
@@ -639,10 +676,16 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 	path = bulk || paths->link[member].acknowledges ? paxos_paths_open(paths, member) : NULL;
 	if (path && is_reliable(path)) {
 		if (!bulk)
-			raise_ceiling(&path->congestion, hdr->after);
+			raise_ceiling(&path->congestion, hdr->after & ~PAXOS_WIRE_ACK_LAZY);
 		read_acks(paths, member, datagram, now_us);
 		if (hdr->ack_now)
 			path->inbox.ack_us = now_us;
+		/* The next ACK would stop the retransmissions that reveal a lost notice. */
+		if (path->lazy.buf && (hdr->type != PAXOS_ACK || hdr->ack_now)) {
+			paxos_paths_send(paths, 1u << member, PAXOS_HEARTBEAT, path->lazy.buf,
+					 PAXOS_BODY_SIZE, now_us);
+			drop_lazy_notice(path);
+		}
 	}
 	if (hdr->type != PAXOS_ACK && bulk) {
 		result = path ? paxos_inbox_take(&path->inbox, datagram, now_us) :
@@ -653,7 +696,8 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 		set_member(&paths->arrived, member, path->inbox.complete);
 	}
 	if (path && is_reliable(path) && hdr->type != PAXOS_ACK) {
-		paxos_inbox_arrived(&path->inbox, hdr->counter, now_us);
+		paxos_inbox_arrived(&path->inbox, hdr->counter,
+				    !bulk && hdr->after & PAXOS_WIRE_ACK_LAZY, now_us);
 		paths->overdue |= path->inbox.unreported == PAXOS_ACK_WORDS;
 	}
 	if (path && path->inbox.ack_us <= now_us)
@@ -715,6 +759,9 @@ static u64 path_due_us(const struct paxos_paths *paths, const struct paxos_path 
 {
 	u64 us = port_min(path->inbox.ack_us, path->inbox.due_us);
 
+	if (!is_busy(path) && !paxos_lane_has_inflight(&path->control) &&
+	    !paxos_lane_has_inflight(&path->bulk))
+		return us;
 	us = port_min(us, paxos_lane_due_us(&path->control, paths->timeout_us / 8));
 	us = port_min(us, paxos_lane_due_us(&path->bulk, paths->timeout_us / 8));
 	us = port_min(us, port_min(ping_us(paths, path), silent_us(path)));

@@ -78,10 +78,17 @@ struct paxos_lane {
 	u64 loss_us;			/* when an overtaken datagram counts as lost; ~0: none */
 };
 
+/* A commit notice that was sent with PAXOS_WIRE_ACK_LAZY, and is not acknowledged yet. */
+struct paxos_lazy_notice {
+	struct paxos_buf *buf;		/* NULL: none */
+	u32 counter;			/* of its datagram; low 32 bits */
+};
+
 /* The transport state for one peer's session. */
 struct paxos_path {
 	struct paxos_buf *self;		/* the buffer that contains this structure */
 	struct paxos_lane control, bulk;
+	struct paxos_lazy_notice lazy;
 	struct paxos_congestion congestion;
 	u32 waiting_bytes;		/* bytes of bulk messages that were never sent */
 	u32 started_bytes;		/* bytes of the other bulk messages, until consumed */

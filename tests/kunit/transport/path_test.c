@@ -96,6 +96,84 @@ static void a_lost_control_message_is_sent_again(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, link_to(net, B)->control, 2);
 }
 
+/* B sends a vote, which arrives at A. */
+static void receive_vote(struct net *net)
+{
+	struct paxos_buf *buf = test_buf(net->pattern, SMALL);
+
+	memset(paxos_buf_data(buf), 0, sizeof(u32));
+	paxos_paths_send(&net->host[B].paths, paxos_bit(A), PAXOS_ACCEPTED, buf, SMALL,
+			 net->now_us);
+	paxos_buf_put(buf);
+	net_run(net, NET_RTT_US / 2);
+}
+
+static void send_notice(struct net *net, bool lost)
+{
+	while (!paxos_message_is_commit_notice(PAXOS_HEARTBEAT,
+					       net->pattern + (net->serial + 1) % 256,
+					       PAXOS_BODY_SIZE))
+		net->serial++;
+	link_to(net, B)->down = lost;
+	net_send(net, TO_B, PAXOS_HEARTBEAT, PAXOS_BODY_SIZE);
+	link_to(net, B)->down = false;
+}
+
+/* Twenty isolated commits, which also give B its RTT. */
+static struct net *after_notices(struct kunit *test)
+{
+	struct net *net = warm(test);
+	u32 i;
+
+	for (i = 0; i < 20; i++) {
+		receive_vote(net);
+		send_notice(net, false);
+		net_run(net, 2 * NET_TIMEOUT_US);
+	}
+	return net;
+}
+
+static void a_notice_that_answers_a_vote_needs_no_ack(struct kunit *test)
+{
+	struct net *net = after_notices(test);
+
+	KUNIT_EXPECT_EQ(test, link_to(net, B)->stepped, 20);
+	KUNIT_EXPECT_EQ(test, net->host[B].to[A].control, 20);
+	KUNIT_EXPECT_EQ(test, link_to(net, B)->acks + net->host[B].to[A].acks, 0);
+}
+
+/* The time is that of a_lost_control_message_is_sent_again(). */
+static void lose_notice(struct kunit *test, bool vote_before, bool vote_after)
+{
+	struct net *net = after_notices(test);
+
+	receive_vote(net);
+	if (!vote_before)
+		net_run(net, 10000);
+	send_notice(net, true);
+	if (vote_after)
+		receive_vote(net);
+	net_run(net, 3 * NET_RTT_US + PAXOS_ACK_DELAY_US);
+	KUNIT_EXPECT_EQ(test, link_to(net, B)->stepped, 21);
+	net_run(net, NET_TIMEOUT_US);
+	KUNIT_EXPECT_EQ(test, link_to(net, B)->control, 22);
+}
+
+static void a_repeated_vote_recovers_a_lost_notice(struct kunit *test)
+{
+	lose_notice(test, true, false);
+}
+
+static void a_later_message_does_not_hide_a_lost_notice(struct kunit *test)
+{
+	lose_notice(test, true, true);
+}
+
+static void a_notice_that_acknowledges_nothing_has_a_timer(struct kunit *test)
+{
+	lose_notice(test, false, false);
+}
+
 static void the_next_ack_replaces_a_lost_one(struct kunit *test)
 {
 	struct net *net = warm(test);
@@ -732,6 +810,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(fragments_in_flight_are_not_sent_again),
 	KUNIT_CASE(every_pattern_of_loss_is_repaired_in_order),
 	KUNIT_CASE(a_lost_control_message_is_sent_again),
+	KUNIT_CASE(a_notice_that_answers_a_vote_needs_no_ack),
+	KUNIT_CASE(a_repeated_vote_recovers_a_lost_notice),
+	KUNIT_CASE(a_later_message_does_not_hide_a_lost_notice),
+	KUNIT_CASE(a_notice_that_acknowledges_nothing_has_a_timer),
 	KUNIT_CASE(the_next_ack_replaces_a_lost_one),
 	KUNIT_CASE(lost_acks_cost_probes_and_no_window),
 	KUNIT_CASE(a_lost_report_of_consumption_is_asked_for),
