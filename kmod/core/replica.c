@@ -244,6 +244,7 @@ bool paxos_replica_start(struct paxos_replica *r, u64 now_us)
 	r->moved_us = now_us;
 	r->acceptor.promised.durable = paxos_promised(r);
 	paxos_election_reset_timer(r);
+	r->awaits_voters = true;
 	paxos_identity_start(r);
 	/* If a batch header names a higher trim point, that trim's table was lost. */
 	return !r->failed && r->delivered == r->commit && r->snapshot.trim_in_header <= r->trim;

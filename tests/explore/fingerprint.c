@@ -59,11 +59,14 @@ static void clear_timers(struct paxos_replica *r)
 {
 	CLEAR(r->random);
 	CLEAR(r->deadline_us);
+	CLEAR(r->awaits_voters);
 	CLEAR(r->election.leader_heard_us);
 	CLEAR(r->phase1.sent_us);
 	CLEAR(r->heartbeat.sent_us);
 	CLEAR(r->heartbeat.delayed_from);
 	CLEAR(r->heartbeat.delayed_us);
+	CLEAR(r->heartbeat.proposed);
+	CLEAR(r->heartbeat.proposed_us);
 	CLEAR(r->journal.waiting_us);
 	CLEAR(r->pending.delivered_us);
 	CLEAR(r->barriers.answered_us);

@@ -339,6 +339,8 @@ void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (paxos_leads(r) && r->phase1.reported_commit > r->commit)
 		fetch_reported(r, fx);
 	source = paxos_detour(r) < 0 ? paxos_leader(r) : paxos_detour(r);
+	if (r->learner.heard_commit <= r->commit && (source < 0 || !has_gap(r, source)))
+		return;
 	if (can_stream(r, source) && r->peer[source].stream_slot)
 		fill_stream_gap(r, fx, source);
 	else if (r->learner.heard_commit > r->commit)

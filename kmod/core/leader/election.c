@@ -8,6 +8,9 @@
  * phase 1 with a new round only if a majority grants them.  A leader steps down if it hears no
  * majority or if its disk hangs.  Safety depends on none of this (rule 12).
  *
+ * When all voters are back after a start or an outage and have no leader, the first one in that
+ * order campaigns at once.
+ *
  * This file and role.c write r->election.  It runs in the steps for ticks and for PREVOTE,
  * PREVOTE_YES and NACK.
  */
@@ -177,10 +180,44 @@ static u64 disk_allowance_us(const struct paxos_replica *r)
 	return writing_us - port_min(writing_us, paxos_election_us(r) / 2);
 }
 
+/*
+ * Are all voters present and without a leader, and is this node the first of them?  Rule 10: a sole
+ * voter, and a group before its first election, first listen for the members of an older group.
+ */
+static bool is_first_of_leaderless(const struct paxos_replica *r)
+{
+	u32 others = r->voters & r->other_members;
+	unsigned int i;
+
+	if (r->ballot || r->leader_ballot ||
+	    (!(others && paxos_promised(r)) && r->drained_us < r->founder.listen_until_us))
+		return false;
+	for (i = 0; i < r->members; i++)
+		if (others & paxos_bit(i) && (!paxos_linked(r, i) || r->peer[i].leader_ballot))
+			return false;
+	return paxos_health_quorum(r) && paxos_health_can_vote(r, r->self) &&
+	       !paxos_succession_rank(r);
+}
+
+/* This node may have missed elections, and a NACK would cost it a whole election timer. */
+static void note_reported_rounds(struct paxos_replica *r)
+{
+	unsigned int i;
+	u64 ballot;
+
+	for (i = 0; i < r->members; i++) {
+		ballot = r->peer[i].watermark.promised;
+		if (paxos_ballot_valid(ballot))
+			r->highest_round = port_max(r->highest_round, paxos_ballot_round(ballot));
+	}
+}
+
 static bool election_is_due(const struct paxos_replica *r)
 {
 	u64 timeout_us = r->election.leader_heard_us + paxos_election_us(r);
 
+	if (r->awaits_voters && is_first_of_leaderless(r))
+		return true;
 	/* No node has campaigned since the leader was last heard. */
 	if (r->leader_ballot && paxos_promised(r) <= r->leader_ballot)
 		return r->drained_us > timeout_us &&
@@ -207,6 +244,9 @@ void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		r->leader_ballot = 0;
 	if (!paxos_may_lead(r) || paxos_disk_hangs(r) || paxos_space_pause_us(r))
 		return;
+	r->awaits_voters |= !paxos_health_quorum(r);
+	if (r->awaits_voters)
+		note_reported_rounds(r);
 	if (election_is_due(r) && !paxos_lags_behind_trim(r))
 		begin_prevote(r, fx);
 	/* A voter that heard the leader a little later withholds its pre-vote a little longer. */

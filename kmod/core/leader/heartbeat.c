@@ -161,6 +161,23 @@ static u32 waiting_origins(const struct paxos_replica *r)
 }
 
 /*
+ * A value that came after a pause is probably followed by another pause.  Its notice therefore
+ * waits only for the remaining votes, whose acknowledgments it carries.
+ */
+static bool expects_pause(const struct paxos_replica *r)
+{
+	unsigned int i;
+
+	if (!r->heartbeat.after_pause || r->commit + 1 != r->heartbeat.proposed)
+		return false;
+	for (i = 0; i < r->members; i++)
+		if (paxos_feed_live(r) & paxos_bit(i) &&
+		    r->peer[i].acked_us <= r->heartbeat.proposed_us)
+			return false;
+	return true;
+}
+
+/*
  * A new commit index normally travels in the next ACCEPT.  If there is none within
  * PAXOS_COMMIT_NOTICE_US, a commit notice carries it.  The origins of the chosen proposals are
  * notified at once, because their requests are waiting.  In mode basic all members are notified at
@@ -171,18 +188,33 @@ static void send_commit_notice(struct paxos_replica *r, struct paxos_effects *fx
 	if (r->heartbeat.delayed_from != r->commit_sent) {
 		r->heartbeat.delayed_from = r->commit_sent;
 		r->heartbeat.delayed_us = r->now_us;
+		r->heartbeat.prompt = false;
 	}
-	if (paxos_is_basic(r) || r->now_us - r->heartbeat.delayed_us >= PAXOS_COMMIT_NOTICE_US)
+	if (paxos_is_basic(r) || r->now_us >= paxos_heartbeat_notice_us(r))
 		send_heartbeat(r, fx, paxos_feed_live(r) | waiting_origins(r), true);
 	else
 		send_heartbeat(r, fx, waiting_origins(r), true);
 	r->heartbeat.origins_notified = r->commit;
+	/* This takes effect in the next flush, so that the local callers are answered first. */
+	r->heartbeat.prompt = expects_pause(r);
+}
+
+static void note_proposal(struct paxos_replica *r)
+{
+	struct paxos_heartbeat *h = &r->heartbeat;
+
+	h->after_pause = h->proposed == r->commit + 1 &&
+			 r->now_us - r->moved_us >= PAXOS_COMMIT_NOTICE_US;
+	h->proposed = r->proposer.next_slot;
+	h->proposed_us = r->now_us;
 }
 
 void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!paxos_leads(r) || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
+	if (r->heartbeat.proposed != r->proposer.next_slot)
+		note_proposal(r);
 	if (commit_notice_due(r))
 		send_commit_notice(r, fx);
 }
@@ -190,5 +222,7 @@ void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
 /* When flush must send a delayed commit notice; ~0: none is pending. */
 u64 paxos_heartbeat_notice_us(const struct paxos_replica *r)
 {
-	return commit_notice_due(r) ? r->heartbeat.delayed_us + PAXOS_COMMIT_NOTICE_US : ~0ull;
+	if (!commit_notice_due(r))
+		return ~0ull;
+	return r->heartbeat.delayed_us + (r->heartbeat.prompt ? 0 : PAXOS_COMMIT_NOTICE_US);
 }

@@ -39,6 +39,10 @@ struct paxos_heartbeat {
 	 */
 	u64 delayed_from, delayed_us;
 	u64 origins_notified;		/* the commit index last sent to the proposals' origins */
+	/* To predict whether an ACCEPT will follow a commit. */
+	u64 proposed, proposed_us;	/* the proposer's next slot, and when it last advanced */
+	bool after_pause;		/* that was too late to carry the preceding commit index */
+	bool prompt;			/* the pending notice does not wait */
 };
 
 struct paxos_transfer {

@@ -162,7 +162,7 @@ static bool is_sole_voter(const struct paxos_replica *r)
 
 /*
  * At startup, wait one election timeout for HELLOs from an existing group.  Mode basic needs an
- * explicit delay of its first round; in mode multi the election timer provides one.
+ * explicit delay of its first round; in mode multi, leader/election.c waits.
  */
 void paxos_identity_start(struct paxos_replica *r)
 {

@@ -156,6 +156,7 @@ struct paxos_replica {
 	u64 leader_ballot;		/* of the current leader; 0: none, always in mode basic */
 	u64 highest_round;		/* in any ballot seen; a new ballot has a higher round */
 	u64 deadline_us;		/* the election timer expires at this time */
+	bool awaits_voters;		/* it was started at startup, or has run without a quorum */
 
 	/* Members.  members.c derives the masks from the two configurations in @table. */
 	u8 self;			/* this node's index */

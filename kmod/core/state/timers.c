@@ -53,4 +53,5 @@ void paxos_election_reset_timer(struct paxos_replica *r)
 
 	/* Scale by a 16-bit random fraction, because the core avoids 64-bit division. */
 	r->deadline_us = r->now_us + timeout + ((timeout * (paxos_random(r) & 0xffff)) >> 16);
+	r->awaits_voters = false;
 }

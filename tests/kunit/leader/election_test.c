@@ -398,6 +398,128 @@ static void a_late_prevote_yes_does_not_depose_who_was_promised(struct kunit *te
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
 }
 
+/* Commit a value after @pause_us, and return for how long its notice then waits. */
+static u64 notice_delay_us(struct lab *lab, u32 pause_us, bool all_vote)
+{
+	struct paxos_replica *r = lab->node[A].replica;
+	u64 due_us;
+	u8 i;
+
+	lab->now_us += pause_us;
+	lab_propose(lab, A, "v", r->commit);
+	lab->now_us += 100;
+	lab_write(lab, A);
+	for (i = B; i <= (all_vote ? C : B); i++) {
+		lab_deliver(lab, A, i, PAXOS_ACCEPT);
+		lab_write(lab, i);
+		lab_deliver(lab, i, A, PAXOS_ACCEPTED);
+	}
+	due_us = r->commit_sent == r->commit ? 0 : paxos_replica_flush_us(r);
+	return due_us - port_min(due_us, lab->now_us);
+}
+
+static void an_isolated_commit_is_announced_when_all_have_voted(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, 0x7);
+
+	lab_elect(lab, A);
+	lab_live(lab, 100);
+	KUNIT_EXPECT_EQ(test, notice_delay_us(lab, 5000, true), 0);
+	KUNIT_EXPECT_EQ(test, notice_delay_us(lab, 600, true), PAXOS_COMMIT_NOTICE_US);
+	KUNIT_EXPECT_EQ(test, notice_delay_us(lab, 5000, false), PAXOS_COMMIT_NOTICE_US);
+}
+
+static struct lab *led_by_b(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, 0x7);
+
+	lab_elect(lab, B);
+	lab_live(lab, 1000);
+	return lab;
+}
+
+static void restart_nodes(struct lab *lab, u32 nodes, u32 down_ms)
+{
+	u8 i;
+
+	for (i = A; i <= C; i++)
+		if (nodes & paxos_bit(i) && lab->node[i].up)
+			lab_power_cut(lab, i);
+	lab_live(lab, down_ms);
+	for (i = A; i <= C; i++)
+		if (nodes & paxos_bit(i))
+			lab_restart(lab, i);
+}
+
+static void voters_that_all_restart_elect_at_once(struct kunit *test)
+{
+	struct lab *lab = led_by_b(test);
+
+	restart_nodes(lab, 0x7, 0);
+	lab_live(lab, 200);
+	KUNIT_EXPECT_TRUE(test, paxos_leads(lab->node[A].replica));
+}
+
+static void a_survivor_campaigns_when_the_others_return(struct kunit *test)
+{
+	struct lab *lab = led_by_b(test);
+	u32 i;
+
+	for (i = 0; i < 5; i++) {
+		restart_nodes(lab, paxos_bit(B) | paxos_bit(C), 5000);
+		lab_live(lab, 200);
+		KUNIT_EXPECT_TRUE(test, paxos_leads(lab->node[A].replica));
+	}
+}
+
+static void missed_elections_do_not_delay_the_first_voter(struct kunit *test)
+{
+	struct lab *lab = led_by_b(test);
+
+	lab_power_cut(lab, A);
+	restart_nodes(lab, paxos_bit(B) | paxos_bit(C), 0);
+	lab_live(lab, 5000);
+	restart_nodes(lab, 0x7, 0);
+	lab_live(lab, 200);
+	KUNIT_EXPECT_TRUE(test, paxos_leads(lab->node[A].replica));
+}
+
+static void a_restarted_first_voter_leaves_the_leader_alone(struct kunit *test)
+{
+	struct lab *lab = led_by_b(test);
+	u64 ballot = lab->node[B].replica->ballot;
+
+	restart_nodes(lab, paxos_bit(A), 2000);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, lab->node[B].replica->ballot, ballot);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->election.prevote_until_us, 0);
+}
+
+/* Rule 10. */
+static void a_sole_voter_listens_for_exactly_one_timeout(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 1, paxos_bit(A));
+
+	lab_live(lab, 3000);
+	restart_nodes(lab, paxos_bit(A), 0);
+	lab_live(lab, 950);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->ballot, 0);
+	lab_live(lab, 100);
+	KUNIT_EXPECT_TRUE(test, paxos_leads(lab->node[A].replica));
+}
+
+/* Rule 10, also if the founders restart before their first election. */
+static void new_founders_listen_before_they_elect(struct kunit *test)
+{
+	struct lab *lab = lab_start_fresh(test, 3, 0x7);
+
+	lab_live(lab, 900);
+	KUNIT_ASSERT_TRUE(test, lab->node[A].replica->confirmed);
+	restart_nodes(lab, 0x7, 0);
+	lab_live(lab, 900);
+	KUNIT_EXPECT_EQ(test, paxos_promised(lab->node[A].replica), 0);
+}
+
 /* The origin gets the leader's vote at once.  The commit index goes with the next ACCEPT. */
 static void a_commit_index_rides_on_the_next_accept(struct kunit *test)
 {
@@ -445,6 +567,13 @@ static void a_new_leader_answers_for_what_it_chooses(struct kunit *test)
 
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_new_leader_answers_for_what_it_chooses),
+	KUNIT_CASE(an_isolated_commit_is_announced_when_all_have_voted),
+	KUNIT_CASE(voters_that_all_restart_elect_at_once),
+	KUNIT_CASE(a_survivor_campaigns_when_the_others_return),
+	KUNIT_CASE(missed_elections_do_not_delay_the_first_voter),
+	KUNIT_CASE(a_restarted_first_voter_leaves_the_leader_alone),
+	KUNIT_CASE(a_sole_voter_listens_for_exactly_one_timeout),
+	KUNIT_CASE(new_founders_listen_before_they_elect),
 	KUNIT_CASE(a_commit_index_rides_on_the_next_accept),
 	KUNIT_CASE(a_late_prevote_yes_does_not_depose_who_was_promised),
 	KUNIT_CASE(who_cannot_lead_keeps_nobody_from_leading),
