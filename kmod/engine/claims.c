@@ -38,7 +38,7 @@ const struct paxos_super_claim *paxos_claims_find(const struct paxos_super_claim
 	u32 i;
 
 	for (i = 0; i < PAXOS_CLAIMS_MAX; i++)
-		if (!strcmp(claim[i].name, name))
+		if (claim[i].name[0] == name[0] && !strcmp(claim[i].name, name))
 			return &claim[i];
 	return NULL;
 }

@@ -38,6 +38,8 @@
 #include "step.h"
 
 #define BLOCKED_US	1000u	/* retry interval while the core has no room */
+#define EARLY_US	2000u	/* an alarm that is this much too early is moved */
+#define TICK_SLACK	16u	/* a tick may be late by this fraction (1/n) of a heartbeat */
 #define FREEZE_WAIT	HZ	/* longest wait for the disk before freezing, in jiffies */
 
 /*
@@ -199,7 +201,8 @@ static bool run_replica(struct paxos_group *group)
 	 * While datagrams remain unread, delay the paths' timers, because an unread ACK would look
 	 * like loss.  The delay is bounded, so that a flood cannot stop the timers.
 	 */
-	if (group->now_us - (more ? BLOCKED_US : 0) >= paxos_paths_next_us(paths))
+	if (group->now_us >= group->engine.paths_us &&
+	    group->now_us - (more ? BLOCKED_US : 0) >= paxos_paths_next_us(paths))
 		paxos_paths_expire(paths, group->now_us);
 	if (paths->work)
 		paxos_transmit_due(group);
@@ -219,14 +222,18 @@ static bool run_replica(struct paxos_group *group)
 /* The time of the next run, unless the engine is woken earlier. */
 static u64 next_run_us(struct paxos_group *group)
 {
+	u64 heartbeat_us = (u64)group->heartbeat_ms * USEC_PER_MSEC;
 	u64 next = paxos_queue_next_us(&group->queue);
 
 	if (group->phase != PAXOS_PHASE_RUNNING)
 		return next;
-	next = min(next, paxos_replica_next_us(group->replica));
+	/* If the engine has recently run for other reasons, the tick can probably share a run. */
+	next = min(next, paxos_replica_next_us(group->replica) +
+			 (group->viewed ? 0 : heartbeat_us / TICK_SLACK));
 	next = min(next, paxos_replica_flush_us(group->replica));
-	next = min(next, paxos_paths_next_us(group->transmit.paths));
-	next = min(next, group->now_us + (u64)group->heartbeat_ms * USEC_PER_MSEC);
+	group->engine.paths_us = paxos_paths_next_us(group->transmit.paths);
+	next = min(next, group->engine.paths_us);
+	next = min(next, group->now_us + heartbeat_us);
 	if (!group->viewed)
 		next = min(next, group->published.viewed_us + PAXOS_PUBLISH_MAX_US);
 	return group->blocked ? max(next, group->now_us + BLOCKED_US) : next;
@@ -272,7 +279,7 @@ static bool run_once(struct paxos_group *group)
 		paxos_requests_complete(&group->queue.done);
 	if (group->channels.first)
 		paxos_channels_deliver(group);
-	return more;
+	return more || group->engine.wake_us <= group->now_us;
 }
 
 /*
@@ -318,13 +325,16 @@ static enum hrtimer_restart alarm_expired(struct hrtimer *timer)
 }
 
 /*
- * Make sure that the engine runs by @engine->wake_us.  An earlier alarm is left pending: under load
- * the wake time advances with every run, and one spare run is cheaper than restarting the timer
- * each time.
+ * Make sure that the engine runs by @engine->wake_us.  A slightly earlier alarm is left pending:
+ * under load the wake time advances with every run, and one spare run is cheaper than restarting
+ * the timer each time.
  */
 static void set_alarm(struct paxos_engine *engine)
 {
-	if (engine->wake_us >= READ_ONCE(engine->alarm_us))
+	u64 alarm_us = READ_ONCE(engine->alarm_us);
+
+	if (engine->wake_us >= alarm_us &&
+	    (engine->wake_us - alarm_us < EARLY_US || engine->wake_us == U64_MAX))
 		return;
 	WRITE_ONCE(engine->alarm_us, engine->wake_us);
 	hrtimer_start(&engine->alarm, ns_to_ktime(engine->wake_us * NSEC_PER_USEC),

@@ -4,7 +4,7 @@
  * engine, and then notifies event listeners and learners.
  *
  * Building the whole view is too expensive for every commit.  A run that has only advanced the
- * log therefore updates just the log positions, unless the view is VIEW_US old.
+ * log therefore updates just the log positions, unless the view is too old.
  *
  * Called by the engine thread, under the engine lock.
  */
@@ -15,6 +15,8 @@
 #include "publish.h"
 
 #define VIEW_US		5000u	/* a run rebuilds a view that is at least this old */
+#define LIGHT_VIEW_US	25000u	/* the same, if 1 to LIGHT_SLOTS slots were delivered since */
+#define LIGHT_SLOTS	16u
 
 /* Update the node's state, and the time at which it last changed. */
 static void publish_state(struct paxos_group *group, struct paxos_published *published)
@@ -34,8 +36,11 @@ static void publish_state(struct paxos_group *group, struct paxos_published *pub
 /* Try to update only the log positions.  Returns false if the whole view has to be rebuilt. */
 static bool advance_view(struct paxos_group *group, struct paxos_published *published)
 {
+	u64 slots = published->view.delivered - published->viewed_slot;
+	u64 age_max_us = slots && slots <= LIGHT_SLOTS ? LIGHT_VIEW_US : VIEW_US;
+
 	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
-	       group->now_us - published->viewed_us < VIEW_US &&
+	       group->now_us - published->viewed_us < age_max_us &&
 	       published->room == paxos_diagnose_room(group) &&
 	       paxos_replica_view_advance(group->replica, &published->view);
 }
@@ -55,6 +60,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 	published->strays = group->strays;
 	published->keys = group->keys->view;
 	published->viewed_us = group->now_us;
+	published->viewed_slot = published->view.delivered;
 }
 
 void paxos_publish(struct paxos_group *group)

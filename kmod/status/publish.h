@@ -13,7 +13,7 @@
 struct paxos_group;
 
 /* After a partial update, the engine runs again by the time that the view is this old. */
-#define PAXOS_PUBLISH_MAX_US	25000u
+#define PAXOS_PUBLISH_MAX_US	32000u
 
 /*
  * The status snapshot.  paxos_publish() writes it under both @lock and the engine lock, so either
@@ -33,6 +33,7 @@ struct paxos_published {
 	u64 since_us;			/* when @state last changed */
 	u64 published_us;		/* time of the last update, partial or whole */
 	u64 viewed_us;			/* time of the last whole update */
+	u64 viewed_slot;		/* the last delivered slot at that time */
 	struct paxos_strays strays;
 	struct paxos_keys_view keys;
 	char reason[PAXOS_REASON_MAX + 1];	/* why the start failed */
