@@ -51,6 +51,11 @@ def redis_files() -> Files:
             USERSPACE / "redis/paxos.so": "/paxos.so"}
 
 
+def xfs_files() -> Files:
+    pairs = (line.split(":") for line in tool(TESTS / "lab/xfs-files").splitlines())
+    return {pathlib.Path(source): target for source, target in pairs}
+
+
 def profiler(symbols: pathlib.Path, output: pathlib.Path) -> tuple[Files, list[str]]:
     """Files and QEMU's arguments for a guest that is profiled."""
     tool("make", "-s", "-C", BENCH, "build/plugin.so")

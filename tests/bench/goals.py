@@ -34,6 +34,7 @@ SCENARIOS = {
     "memory": {"paxos": 3, "etcd": 1},
     "cost": {"paxos": 7, "etcd": 3},
     "raft": {"paxos": 3, "raft": 3},
+    "batches": {"paxos": 3, "raft": 3},
     "library": {"paxos": 3},
     "machine": {"paxos": 3},
     "barriers": {"paxos": 3, "etcd": 3},
@@ -62,6 +63,10 @@ SCENARIOS = {
     "crash-far": {"paxos": 3, "etcd": 2},
     "crash-thin": {"paxos": 3, "etcd": 2},
     "follower": {"paxos": 3, "etcd": 3},
+    "paced": {"paxos": 3, "etcd": 3},
+    "start": {"paxos": 5, "etcd": 5},
+    "files": {"paxos": 3, "etcd": 3},
+    "files-cache": {"paxos": 3, "etcd": 3},
     "disk-writes": {"paxos": 2, "etcd": 2},
     "disk-reads": {"paxos": 2},
     "trim": {"paxos": 1},
@@ -243,6 +248,29 @@ def over_raft(view: View, depth: int) -> Series:
     return theirs / view.load("netlink", depth, setting="plain")
 
 
+def raft_batch(view: View) -> Series:
+    if view.system != "paxos":
+        raise NotMeasured("canonical/raft is compared only with paxos.ko")
+    return view._replace(system="raft")("depth 256", "each_us")
+
+
+def in_a_file(case: str, name: str) -> list[Row]:
+    return [Row("files", f"Median commit on 2 ms disks, file on {name}, ms", lambda v: v(case, "p50_ms")),
+            Row("files", "The same / on a device",
+                lambda v: v.ratio(case, "device", "p50_ms"), at_most=1.15),
+            Row("files", f"The same / etcd on {name}",
+                lambda v: over_etcd(v, case, "p50_ms"), at_most=0.9),
+            Row("files", f"The leader's disk writes per commit on {name}",
+                lambda v: v(f"{case}, disk", "writes") / v(f"{case}, disk", "count"), at_most=1.1)]
+
+
+def instructions(case: str, name: str, paced_at_most: float | None = None) -> list[Row]:
+    return [Row("paced", f"Thousand instructions per commit at 200 values a second, {name}",
+                lambda v: v(f"{case}, paced", "each_us"), at_most=paced_at_most),
+            Row("paced", f"The same without pauses, {name}", lambda v: v(f"{case}, depth 1", "each_us")),
+            Row("paced", f"The same at depth 64, {name}", lambda v: v(f"{case}, depth 64", "each_us"))]
+
+
 def over_etcdctl(view: View, case: str) -> Series:
     return etcd_beside(view, "locks")(case, "ms") / view(case, "ms")
 
@@ -260,6 +288,17 @@ def megabytes_per_s(view: View, size: int, setting: str = "fast") -> Series:
 
 
 ROWS = [
+    Row("files", "Median commit on 2 ms disks, device, ms", lambda v: v("device", "p50_ms")),
+    *in_a_file("ext4", "ext4"),
+    *in_a_file("xfs", "XFS"),
+    *(Row("files-cache", f"Median commit if each flush takes 2 ms too, {name}, ms",
+          lambda v, case=case: v(case, "p50_ms"))
+      for case, name in (("device", "device"), ("ext4", "file on ext4"), ("xfs", "file on XFS"))),
+    *instructions("device", "device (etcd: tmpfs)", 200),
+    *instructions("ext4", "file on ext4"),
+    Row("paced", "Packets per commit at 200 values a second", lambda v: v("device, paced", "packets")),
+    Row("start", "First commit after all voters start / election timeout",
+        lambda v: v("first commit", "ms") / ELECTION_MS, at_most=0.3),
     Row("stop", "Pause at a planned stop of the leader / RTT",
         lambda v: v("pause", "pause_ms") / RTT_MS, at_most=10),
     Row("transfer", "Pause at a leader transfer / RTT",
@@ -380,6 +419,14 @@ ROWS = [
         lambda v: over_raft(v, 1)),
     Row("raft", "Cost of batched canonical/raft / ours, unencrypted, depth 64",
         lambda v: over_raft(v, 64), at_least=1.25),
+    Row("batches", "Thousand instructions per 16-byte value at depth 256, unencrypted, netlink",
+        lambda v: v("netlink", "each_us")),
+    Row("batches", "Cost of batched canonical/raft / that",
+        lambda v: raft_batch(v) / v("netlink", "each_us")),
+    Row("batches", "Thousand instructions per such value with libpaxos on all hosts",
+        lambda v: v("libpaxos", "each_us")),
+    Row("batches", "Cost of batched canonical/raft / that",
+        lambda v: raft_batch(v) / v("libpaxos", "each_us")),
     Row("library", "Cost of libpaxos / netlink, depth 1, blocking",
         lambda v: library_cost(v, "blocking"), at_most=1.1),
     Row("library", "The same in an event loop",

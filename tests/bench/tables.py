@@ -26,10 +26,14 @@ def cell(figure: Callable[..., Series | float], /, *arguments: object, **keyword
 
 # The first table of README.md: the scenario and the text of a row in ROWS, and its label there.
 HEADLINES = [
-    ("cost", "The same with `loadgen` as the client, depth 1",
-     "Thousand instructions per commit with one request in flight"),
-    ("cost", "The same with `loadgen` as the client, depth 64",
-     "The same with 64 in flight"),
+    ("files", "Median commit on 2 ms disks, file on ext4, ms",
+     "Median commit on 2 ms disks with ext4, ms"),
+    ("paced", "Thousand instructions per commit at 200 values a second, file on ext4",
+     "Thousand instructions per commit at 200 values a second, on ext4"),
+    ("paced", "The same at depth 64, file on ext4",
+     "The same with 64 requests always in flight"),
+    ("start", "First commit after all voters start / election timeout",
+     "First commit after all voters start, in election timeouts"),
     ("follower", "Write on a follower / RTT",
      "Write on a follower, in round trips"),
     ("loss", "Follower, depth 1: throughput at 5% loss / lossless",
@@ -101,7 +105,7 @@ def cost(results: Results) -> str:
         ("etcd, `loadgen`", "yes", lambda d: etcd(f"loadgen, depth {d}", "each_us")),
         ("paxos.ko, `paxosctl bench`", "no", lambda d: plain.load("netlink", d, setting="plain")),
         ("canonical/raft, one batch per call", "no", lambda d: raft(f"depth {d}", "each_us"))]
-    return table(["Microseconds per commit", "Encrypted", "Depth 1", "Depth 64"],
+    return table(["Thousand instructions per commit", "Encrypted", "Depth 1", "Depth 64"],
                  ([name, key, cell(figure, 1), cell(figure, 64)] for name, key, figure in lines))
 
 
@@ -109,23 +113,23 @@ def bounds(results: Results) -> str:
     rows = []
     for name, scenario, nodes, setting in (("Three nodes", "cost", 3, "fast"),
                                            ("Five nodes", "depths", 5, "fast"),
-                                           ("50 us links, 100 us disks", "depths", 3, "slow")):
+                                           ("50 us links, 100 us disks (elapsed us)", "depths", 3, "slow")):
         view = View(results, scenario)
         rows.append([name, *(cell(view.part, part, nodes, setting)
                              for part in ("round", "quorum round", "write", "wake")),
                      cell(view.reference, nodes, setting), cell(view.lower_bound, nodes, setting),
                      cell(view.load, "netlink", 1, nodes=nodes, setting=setting)])
-    return table(["Microseconds", "Round to all", "Round to a majority", "Write", "Wake-up",
+    return table(["Thousand instructions", "Round to all", "Round to a majority", "Write", "Wake-up",
                   "Reference cost", "Lower bound", "Netlink commit"], rows)
 
 
 def depths(results: Results) -> str:
     view = View(results, "depths")
-    return table(["Microseconds per commit, by depth", *map(str, DEPTHS)],
+    return table(["Thousand instructions per commit, by depth", *map(str, DEPTHS)],
                  ([name, *(cell(view.load, "netlink", depth, nodes=nodes, setting=setting)
                            for depth in DEPTHS)]
                   for name, nodes, setting in (("Three nodes", 3, "fast"), ("Five nodes", 5, "fast"),
-                                               ("50 us links, 100 us disks", 3, "slow"))))
+                                               ("50 us links, 100 us disks (elapsed us)", 3, "slow"))))
 
 
 def sizes(results: Results) -> str:

@@ -4,10 +4,10 @@
 # Use of the disk.  The groups have no key, so that the CPU is not the limit.
 
 # Put the nodes on disks with a fixed latency and unlimited bandwidth.
-slow_disks() { # microseconds
+slow_disks() { # microseconds, null_blk's options...
 	[ ! -e /sys/module/null_blk ] || rmmod null_blk
 	modprobe null_blk nr_devices=6 submit_queues=1 queue_mode=2 irqmode=2 \
-		completion_nsec=$(($1 * 1000)) memory_backed=1 gb=1 bs=4096
+		completion_nsec=$(($1 * 1000)) memory_backed=1 gb=1 bs=4096 "${@:2}"
 	disks=/dev/nullb etcd_storage=ext4
 }
 

@@ -51,6 +51,20 @@ scenario_library() {
 	one_at_a_time blocking blocking alone
 	one_at_a_time "event loop" library alone
 	one_at_a_time "event loop, three replicas" library replicas
-	many_at_a_distance netlink paxos alone 4096
+	many_at_a_distance netlink paxos alone 256
 	many_at_a_distance "event loop, three replicas" library replicas 4096
+}
+
+# canonical/raft applies the values on every node, so the followers run libpaxos too.
+scenario_batches() {
+	local load=(-d 256 -s 16 -w 60 -n 7680)
+	if [ "$system" = raft ]; then
+		repeat raft 256 60 16
+		return
+	fi
+	security=--insecure
+	begin "$((32 + 4 * repetitions))M"
+	through netlink paxos alone "${load[@]}"
+	begin "$((32 + 4 * repetitions))M"
+	through libpaxos library replicas "${load[@]}"
 }

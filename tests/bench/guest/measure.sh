@@ -9,7 +9,7 @@
 cd /selftests || exit
 . ./lib.sh
 for file in paxos peers links cost failover loss slow unfit host library machine locks far disk \
-	scale bystanders; do
+	scale bystanders ordinary; do
 	# shellcheck disable=SC1090 # checked separately
 	. "/bench/$file.sh"
 done
@@ -19,7 +19,12 @@ repetitions=1
 disks=/dev/ram
 hosts=6
 
-disk_of() { echo "$disks$(($1 - 1))"; }
+# If set, the journals are files with this name.
+journal_file=
+
+disk_of() {
+	if [ -n "$journal_file" ]; then echo "/data/$1/$journal_file"; else echo "$disks$(($1 - 1))"; fi
+}
 
 prepare() {
 	# A real host has hardware checksums loaded.

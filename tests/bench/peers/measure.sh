@@ -11,21 +11,23 @@ mount_ext4() { # device directory
 		mount -t ext4 -o noinit_itable "$1" "$2"
 }
 
-mount_data() { # tmpfs|ext4
+mount_xfs() { mkfs.xfs -q -f -K "$1" >&2 && mount -t xfs "$1" "$2"; } # device directory
+
+mount_data() { # tmpfs|ext4|xfs
 	local i
 	for i in 1 2 3; do
 		mkdir -p "/data/$i"
 		if [ "$1" = tmpfs ]; then
 			mount -t tmpfs data "/data/$i"
 		else
-			mount_ext4 "$(disk_of $i)" "/data/$i"
+			"mount_$1" "$(disk_of $i)" "/data/$i"
 		fi || return
 	done
 }
 
 unmount_data() { umount /data/1 /data/2 /data/3; }
 
-raft() { # entries in a call, calls
+raft() { # entries in a call, calls, [bytes]
 	local followers=() i
 	mount_data tmpfs
 	for i in 2 3; do
@@ -33,7 +35,7 @@ raft() { # entries in a call, calls
 		nsenter --net="/run/netns/n$i" /bench/raft "$i" "/data/$i" &
 		followers+=($!)
 	done
-	at 1 /bench/raft 1 /data/1 "$1" "$2" 64 | record "depth $1"
+	at 1 /bench/raft 1 /data/1 "$1" "$2" "${3:-64}" | record "depth $1"
 	kill "${followers[@]}"
 	wait "${followers[@]}" 2>/dev/null || true
 	unmount_data
