@@ -199,6 +199,7 @@ install: $(tool) install-library | build
 	install -D -m 0644 -t $(DESTDIR)$(udevrulesdir) build/61-paxos.rules
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/prometheus prometheus/alerts.yml
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/ansible ansible/group.yml
+	install -D -m 0644 -t $(DESTDIR)$(docdir)/systemd systemd/lock.conf
 	install -d -m 0755 $(DESTDIR)$(docdir)/bpftrace $(DESTDIR)$(docdir)/grafana
 	for guide in $(wildcard docs/*.md); do install -m 0644 $$guide $(DESTDIR)$(docdir) || exit; done
 	install -m 0755 bpftrace/*.bt $(DESTDIR)$(docdir)/bpftrace
@@ -213,7 +214,7 @@ uninstall:
 		"$(abspath $(DESTDIR))" {} +
 	rm -rf build/installed $(DESTDIR)$(pythondir)/paxos/__pycache__
 	$(update_cache)
-	for folder in $(addprefix $(docdir)/,ansible bpftrace grafana prometheus examples/module examples) \
+	for folder in $(addprefix $(docdir)/,ansible bpftrace grafana prometheus systemd examples/module examples) \
 		$(docdir) $(libexecdir)/paxos $(pythondir)/paxos $(datadir)/paxos $(sysconfdir)/paxos; do \
 		[ ! -d $(DESTDIR)$$folder ] || \
 			rmdir --ignore-fail-on-non-empty $(DESTDIR)$$folder || exit; \

@@ -42,6 +42,7 @@ wanted() { # prefix
 		.$1/libexec/paxos/stop-groups
 		.$1/share/doc/paxos/prometheus/alerts.yml
 		.$1/share/doc/paxos/ansible/group.yml
+		.$1/share/doc/paxos/systemd/lock.conf
 		./etc/needrestart/conf.d/paxos.conf
 		.$1/lib/udev/rules.d/61-paxos.rules
 		.$1/sbin/paxosctl
