@@ -6,9 +6,9 @@
 add_tier check locks 65 "Lock hand-overs, fencing, permissions, ioctls and checkpoints."
 add_tier lab locks-long 900 "All lock scenarios in one guest, and the run time of the expiry timer.
 	Size: 4 leader failures; with LONG=1, 40."
-add_tier packages,long locks-units 950 "Debian's units of HAProxy and nginx run under locks, through
-	a move, a partition and a package upgrade. An address survives a restart of
-	systemd-networkd."
+add_tier packages,long locks-units 950 "Debian's units of HAProxy, nginx, Apache and cron run under
+	locks, through reloads, a move, a partition and a package upgrade. An address survives a
+	restart of systemd-networkd."
 add_tier packages,long locks-recipes 790 "The recipes of the locks guide work under systemd, and su
 	and sudo are fenced."
 add_tier lab locks-upgrade 440 "Locks work during and after upgrades from 0.1.0, 0.2.0 and 0.3.0.

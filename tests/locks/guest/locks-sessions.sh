@@ -67,21 +67,21 @@ su_gets_a_warning() {
 
 master_crashes() { inside sh -c "kill -KILL $(<master)"; }
 
-# The file of the guide, without the lines that name the group's unit and the daemon.
+# The file of the guide, without the lines that name the group's unit.
 drop_in() { # name
-	sed -n "\\|^# /etc/systemd/system/.*/$1\$|,/^\`/p" /locks.md | grep -v -e paxos@ -e '^`' -e '^ExecStart=.'
+	sed -n "\\|^# /etc/systemd/system/.*/$1\$|,/^\`/p" /locks.md | grep -v -e paxos@ -e '^`'
 }
 
-packaged_unit() { # job node type command
-	local unit=$root/etc/systemd/system/$1.service
+packaged_unit() { # job node type command [KillMode]
+	local unit=$root/etc/systemd/system/$1.service text
+	text=$(drop_in lock.conf | sed 's/locks haproxy -- .*/kv x -- COMMAND/')
+	[ "$3" != forking ] || text=${text/ --kill-rest/}
 	printf '%s\n' '[Service]' "Type=$3" "ExecStart=$4" User=app "SupplementaryGroups=$users" WorkingDirectory=/jobs \
-		"NetworkNamespacePath=/netns/n$2" "StandardOutput=append:/jobs/$1.log" KillMode=mixed \
+		"NetworkNamespacePath=/netns/n$2" "StandardOutput=append:/jobs/$1.log" "KillMode=${5:-mixed}" \
 		ProtectSystem=strict ReadWritePaths=/jobs CapabilityBoundingSet= SystemCallFilter=@system-service \
 		RestrictAddressFamilies=AF_INET {NoNewPrivileges,MemoryDenyWriteExecute,RestrictNamespaces}=yes \
 		Private{Tmp,Devices,Users}=yes Protect{Home,ControlGroups,KernelTunables,KernelModules}=yes >"$unit" &&
-		mkdir "$unit.d" && drop_in lock.conf >"$unit.d/lock.conf" &&
-		printf '%s\n' '[Service]' "ExecStart=paxosctl lock -F --movable kv x -- $4" \
-			>>"$unit.d/lock.conf" &&
+		mkdir "$unit.d" && echo "${text/COMMAND/"$4"}" >"$unit.d/lock.conf" &&
 		{ [ "$3" != forking ] || drop_in forking.conf >"$unit.d/forking.conf"; } &&
 		inside systemctl daemon-reload && inside systemctl start "$1"
 }
@@ -92,6 +92,14 @@ drop_in_works() { # type, end of the command
 		stays_held 3 && is 0 inside systemctl show --value -p NRestarts a &&
 		px 3 move kv x 2 && follows b a && is_gone a && eventually has_requests 2 2 && rm a &&
 		cut_off 2 && follows a b && is_gone b
+}
+
+# The worker ignores SIGTERM, and systemd would wait 90 s for it.
+worker_outlives_crash() {
+	packaged_unit a 1 simple "sh -c 'trap \"\" TERM; sleep 999 & exec witness run a'" control-group &&
+		starts a && packaged_unit b 2 simple "witness run b" && eventually has_requests 2 2 || return
+	local began=$SECONDS
+	inside systemctl kill --kill-who=main -s KILL a && follows b a && ((SECONDS - began < 20))
 }
 
 fenced() { # name, arguments of paxosctl lock...
@@ -115,3 +123,4 @@ scenario "su in a unit that cannot stop its workers gets a warning" with_service
 scenario "the guide's drop-in locks a sandboxed unit" with_services drop_in_works simple ''
 scenario "also one of Type=notify" with_services drop_in_works notify ''
 scenario "also one of Type=forking" with_services drop_in_works forking '&'
+scenario "a worker does not keep the lock after its master has crashed" with_services worker_outlives_crash

@@ -17,7 +17,7 @@ from systemd_hosts import HOSTS, Hosts, others, perform  # noqa: E402
 # Jobs that a change of date would start.
 MASKED = ("apt-daily.timer", "apt-daily-upgrade.timer", "dpkg-db-backup.timer", "e2scrub_all.timer",
           "e2scrub_reap.service", "fstrim.timer", "getty.target")
-SERVER_PACKAGES = "keepalived nginx curl procps haproxy"
+SERVER_PACKAGES = "keepalived nginx curl procps haproxy apache2"
 
 
 class RecipeHosts(Hosts):
@@ -43,7 +43,7 @@ class RecipeHosts(Hosts):
 
 def disable_servers(root):
     """The tie-breaker runs none of SERVER_PACKAGES."""
-    for name in "nginx", "keepalived", "haproxy":
+    for name in "nginx", "keepalived", "haproxy", "apache2":
         (root / f"etc/systemd/system/multi-user.target.wants/{name}.service").unlink()
 
 
