@@ -90,7 +90,7 @@ void paxos_journal_set_flush(struct paxos_journal *journal, void (*flush)(void *
 void paxos_journal_written(struct paxos_journal *journal, int err);
 
 /*
- * Write @batch as one FUA bio; the journal must not be busy.  paxos_journal_prepare() runs under
+ * Write @batch as one bio; the journal must not be busy.  paxos_journal_prepare() runs under
  * the engine lock, encodes the batch and restarts it with the next sequence number.  If it
  * returns true, the caller must drop the lock and call paxos_journal_submit().  Process context;
  * neither function waits for the write to complete.

@@ -213,6 +213,15 @@ begin "two sites and a tie-breaker"
 ok "the tie-breaker keeps what only one site has" without_a_site
 ok "that site can then be lost" loses_a_site
 
+replaces_a_site() {
+	without_a_site && refuses 0 'paxosctl resize kv --force' px 5 status kv &&
+		px 5 resize "$(conf 5)" --force --size 24M &&
+		comes_true 20 px 1 member remove kv 4 && values 1 1
+}
+
+begin "a site is lost, and the tie-breaker is full"
+ok "the advice of status lets a lost server be removed" replaces_a_site
+
 begin "end of safeguards"
 rm -f /tmp/host?/kv.img
 ok "no kernel warning" no_warning

@@ -158,7 +158,7 @@ const struct option_row group_settings[SETTINGS_MAX] = {
 	  AS_FLAG(locks), SHOW("locks", show_flag), RUNNING(locks) },
 	{ "leader", "allowed|never", "whether this node may become the leader", RELOADABLE,
 	  AS_CHOICE(never_lead, false, true), SHOW("never_lead", show_flag), RUNNING(never_lead) },
-	{ "single-copy", "allow|refuse", "whether a full tie-breaker trims what one server lacks",
+	{ "single-copy", "allow|refuse", "whether a full tie-breaker trims what servers lack",
 	  RELOADABLE, AS_CHOICE(keep_copy, false, true), SHOW("keep_copy", show_flag),
 	  RUNNING(keep_copy) },
 	{ KERNEL_OPTION, SHOW("kernel", show_choice), RUNNING(kernel) },
