@@ -3,7 +3,7 @@
  * All differences between the supported kernels; no other file may depend on them.  Where possible,
  * this file gives an older kernel the newest interface, so that the rest of the code is written for
  * the newest kernel.  Features are detected by probing the headers (macros here, everything else in
- * Kbuild), never by version number, because distributions backport them.
+ * Kbuild), because distributions backport them.  Only fixes that no header shows go by version.
  *
  * Before a macro takes the name of a kernel function, the header that declares it is included.
  */
