@@ -214,7 +214,7 @@ ok "the tie-breaker keeps what only one site has" without_a_site
 ok "that site can then be lost" loses_a_site
 
 replaces_a_site() {
-	without_a_site && refuses 0 'paxosctl resize kv --force' px 5 status kv &&
+	without_a_site && refuses 0 'first enlarge this journal' px 5 status kv &&
 		px 5 resize "$(conf 5)" --force --size 24M &&
 		comes_true 20 px 1 member remove kv 4 && values 1 1
 }

@@ -196,8 +196,7 @@ static bool say_second_copy(json_t *list, const struct ipc_status *status)
 	say(list, "bring back or replace the missing server, and back up a running one: acknowledged values that this node trims are lost if the running servers are lost");
 	if (keeps) {
 		say(list, "only to accept that risk and resume commits, set single-copy = allow on this node and reload");
-		say(list, "to replace or remove a server, first enlarge this journal: paxosctl resize %s --force --size SIZE",
-		    status->group);
+		say(list, "to replace or remove a server, first enlarge this journal: see journal-second-copy in troubleshooting.md");
 	}
 	return keeps || !journal_full(status);
 }
