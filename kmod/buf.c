@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Allocation of the buffers of buf.h, and a per-CPU cache of large ones.
+ * Allocation of the buffers of buf.h, and a cache of large ones.
  *
  * A reference may be taken in any context.  It must be dropped in process context, because a large
  * buffer may come from vmalloc() or return to the cache.  The exception is a buffer that was
@@ -11,9 +11,9 @@
  * charged to a memory cgroup are not cached, and none are with KASAN, which must be able to detect
  * a use after free.
  */
+#include <linux/cpumask.h>
 #include <linux/log2.h>
 #include <linux/mm.h>
-#include <linux/percpu.h>
 #include <linux/sched.h>
 #include <linux/slab.h>
 #include <linux/spinlock.h>
@@ -24,17 +24,16 @@
 #include "core/format/message.h"
 
 #define SPARE_SIZES	DIV_ROUND_UP(PAXOS_MESSAGE_MAX, PAGE_SIZE)	/* 1 page, 2 pages, ... */
-#define SPARE_MAX	16u	/* spares of each size on each CPU */
+#define SPARE_PER_CPU	16u	/* spares of each size for each online CPU, */
+#define SPARE_MAX	64u	/* and in all */
 
-struct spares {
+static struct {
 	spinlock_t lock;		/* process context */
+	u32 users;
+	u32 limit;			/* of each @count; 0 without users */
 	u32 count[SPARE_SIZES];
 	struct paxos_buf *buf[SPARE_SIZES][SPARE_MAX];
-};
-
-/* The cache is per CPU, so that groups do not contend for it. */
-static DEFINE_PER_CPU(struct spares, spares) = { .lock = __SPIN_LOCK_UNLOCKED(spares.lock) };
-static atomic_t users;			/* while this is 0, nothing is cached */
+} spares = { .lock = __SPIN_LOCK_UNLOCKED(spares.lock) };
 
 static noinline void *alloc_large(size_t size, gfp_t gfp)
 {
@@ -65,31 +64,26 @@ void *paxos_kvmalloc(size_t size, gfp_t gfp)
 	return size > PAGE_SIZE ? alloc_large(size, gfp) : kmalloc(size, gfp);
 }
 
-/* The lock is contended only after a task has migrated to another CPU, so just try it. */
 static struct paxos_buf *take_spare(u32 class)
 {
-	struct spares *cache = raw_cpu_ptr(&spares);
 	struct paxos_buf *buf = NULL;
 
-	if (!spin_trylock(&cache->lock))
-		return NULL;
-	if (cache->count[class])
-		buf = cache->buf[class][--cache->count[class]];
-	spin_unlock(&cache->lock);
+	spin_lock(&spares.lock);
+	if (spares.count[class])
+		buf = spares.buf[class][--spares.count[class]];
+	spin_unlock(&spares.lock);
 	return buf;
 }
 
 static bool keep_spare(struct paxos_buf *buf, u32 class)
 {
-	struct spares *cache = raw_cpu_ptr(&spares);
 	bool kept;
 
-	if (!spin_trylock(&cache->lock))
-		return false;
-	kept = atomic_read(&users) && cache->count[class] < SPARE_MAX;
+	spin_lock(&spares.lock);
+	kept = spares.count[class] < spares.limit;
 	if (kept)
-		cache->buf[class][cache->count[class]++] = buf;
-	spin_unlock(&cache->lock);
+		spares.buf[class][spares.count[class]++] = buf;
+	spin_unlock(&spares.lock);
 	return kept;
 }
 
@@ -207,36 +201,25 @@ void paxos_pool_end(struct paxos_pool *pool)
 /* Enable the cache until the matching paxos_spares_end().  Each group is one user. */
 void paxos_spares_begin(void)
 {
-	atomic_inc(&users);
+	spin_lock(&spares.lock);
+	spares.users++;
+	spares.limit = min(SPARE_PER_CPU * num_online_cpus(), SPARE_MAX);
+	spin_unlock(&spares.lock);
 }
 
-static void release_spares(struct spares *cache)
+/* The last user empties the cache. */
+void paxos_spares_end(void)
 {
 	struct paxos_buf *buf;
 	u32 class;
+	bool last;
 
-	spin_lock(&cache->lock);
-	for (class = 0; class < SPARE_SIZES; class++) {
-		while (cache->count[class]) {
-			buf = cache->buf[class][--cache->count[class]];
-			spin_unlock(&cache->lock);
+	spin_lock(&spares.lock);
+	last = !--spares.users;
+	if (last)
+		spares.limit = 0;
+	spin_unlock(&spares.lock);
+	for (class = 0; last && class < SPARE_SIZES; class++)
+		while ((buf = take_spare(class)))
 			free_buf(buf);
-			spin_lock(&cache->lock);
-		}
-	}
-	spin_unlock(&cache->lock);
-}
-
-/*
- * The last user empties the cache.  A concurrent keep_spare() either gets the lock first, so that
- * its buffer is freed here, or sees that there are no users.
- */
-void paxos_spares_end(void)
-{
-	int cpu;
-
-	if (!atomic_dec_and_test(&users))
-		return;
-	for_each_possible_cpu(cpu)
-		release_spares(per_cpu_ptr(&spares, cpu));
 }

@@ -7,8 +7,9 @@
  * process's nice value, and its structures and values are charged to that process's memory cgroup.
  * The container can release all of that by stopping the group.
  *
- * A group of the host's administrator belongs to no cgroup, because it outlives the session or the
- * unit that started it.
+ * The thread and the memory of a group of the host's administrator belong to no cgroup, because the
+ * group outlives the session or the unit that started it.  Linux puts the socket of every group
+ * into the cgroup of the process that started it, and charges the receive memory there.
  */
 #include <linux/cgroup.h>
 #include <linux/gfp.h>

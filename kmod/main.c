@@ -8,6 +8,7 @@
  * group's teardown may still be running, and destroy_workqueue() waits for it.
  */
 #include <linux/module.h>
+#include <linux/random.h>
 #include <net/net_namespace.h>
 #include <paxos/version.h>
 
@@ -56,8 +57,12 @@ static void destroy_workqueues(void)
 
 static int __init paxos_init(void)
 {
-	int err = -ENOMEM;
+	/* Sessions, which are part of every nonce, and owner ids must not repeat after a reboot. */
+	int err = wait_for_random_bytes();
 
+	if (err)
+		return err;
+	err = -ENOMEM;
 	/*
 	 * Freezable: if the host slept while a group starts, the disk could change after it was
 	 * read.

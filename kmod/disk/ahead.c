@@ -89,6 +89,7 @@ static void read_end_io(struct bio *bio)
 {
 	struct paxos_ahead_read *read = bio->bi_private;
 
+	bio_uninit(bio);
 	complete(&read->ended);
 }
 

@@ -201,6 +201,7 @@ static int sync_transfer(struct paxos_device *device, blk_opf_t operation, u64 o
 			break;
 		}
 		err = submit_bio_wait(&device->bio);
+		bio_uninit(&device->bio);
 		offset += part;
 		data += part;
 		bytes -= part;

@@ -484,6 +484,7 @@ static void write_end_io(struct bio *bio)
 	struct paxos_journal *journal = bio->bi_private;
 	int err = blk_status_to_errno(bio->bi_status);
 
+	bio_uninit(bio);
 	if (journal->flush && !err)
 		journal->flush(journal->flush_data, journal->flight.address);
 	else

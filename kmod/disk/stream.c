@@ -52,6 +52,7 @@ static struct stream_state *state_of(const struct paxos_stream *stream)
 
 static void read_end_io(struct bio *bio)
 {
+	bio_uninit(bio);
 	complete(bio->bi_private);
 }
 

@@ -297,6 +297,26 @@ static void wait_for_writes(struct paxos_group *group)
 }
 
 /*
+ * Freeze the thread, and set *@slept if it was frozen.  Returns false if it must stop.
+ *
+ * The freezer waits for a running end_work, which waits for this thread, and kthread_stop() does
+ * not wake a frozen thread on all kernels.  The engine of a group that is ending therefore keeps
+ * running.
+ */
+static bool freeze(struct paxos_group *group, bool *slept)
+{
+	bool frozen = false;
+
+	wait_for_writes(group);
+	if (work_busy(&group->end_work) & WORK_BUSY_RUNNING)
+		schedule_timeout_idle(1);
+	else if (kthread_freezable_should_stop(&frozen))
+		return false;
+	*slept |= frozen;
+	return true;
+}
+
+/*
  * After a freeze, check that the node was not started from this disk in the meantime.  A group that
  * is still starting is skipped: the host cannot sleep during a start, and the start is changing the
  * superblocks that the check would read.
@@ -355,10 +375,8 @@ int paxos_engine_thread(void *data)
 	paxos_priority_init(&priority, &group->container);
 	slept = paxos_set_freezable();
 	while (!kthread_should_stop()) {
-		if (freezing(current)) {
-			wait_for_writes(group);
-			slept |= try_to_freeze();
-		}
+		if (freezing(current) && !freeze(group, &slept))
+			break;
 		paxos_priority_update(&priority);
 		paxos_memory_begin(&group->pins);
 		paxos_diskwork_free_idle(group);

@@ -390,10 +390,6 @@ int lock_space_attach(struct net *net, const char *name)
 	struct lock_space *space;
 	int err;
 
-	/* The owner id must not repeat after a reboot. */
-	err = wait_for_random_bytes();
-	if (err)
-		return err;
 	group = paxos_group_get(net, name);
 	if (!group)
 		return -ENOENT;

@@ -405,6 +405,8 @@ static void establish_session(struct paxos_replica *r, const struct paxos_hdr *h
 	peer->one_way_since_us = 0;
 	peer->trim = 0;
 	memset(peer->loss, 0, sizeof(peer->loss));
+	/* The link is not to blame for the datagrams that were sent while the peer was down. */
+	peer->link = (struct paxos_link_survey) {};
 	paxos_install_forget_refusal(r, from);
 	peer->stream_slot = 0;
 	paxos_feed_end(r, from);

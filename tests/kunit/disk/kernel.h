@@ -208,6 +208,10 @@ static inline void bio_init(struct bio *bio, void *bdev, const struct bio_vec *v
 	*bio = (struct bio) { .bi_bdev = bdev, .bi_io_vec = vecs, .bi_opf = flags };
 }
 
+static inline void bio_uninit(struct bio *bio)
+{
+}
+
 static inline void bio_io_error(struct bio *bio)
 {
 	bio->bi_status = -EIO;
