@@ -20,8 +20,8 @@ paxos-y := $(addprefix kmod/, \
 	main.o api.o buf.o container.o exports.o extack.o group.o groups.o learners.o pins.o \
 	request.o trace.o)
 paxos-y += $(addprefix kmod/engine/, \
-	backing.o claims.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o receive.o \
-	reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
+	backing.o claims.o disktest.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o \
+	receive.o reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
 paxos-y += $(addprefix kmod/machine/, \
 	api.o checkpoints.o driver.o link.o sm.o space.o updates.o)
 paxos-y += $(addprefix kmod/status/, \

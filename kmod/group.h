@@ -24,6 +24,7 @@
 #include "core/transport/fragment.h"
 #include "engine/backing.h"
 #include "engine/claims.h"
+#include "engine/disktest.h"
 #include "engine/diskwork.h"
 #include "engine/engine.h"
 #include "engine/handover.h"
@@ -118,6 +119,7 @@ struct paxos_group {
 	struct paxos_published published;
 	struct paxos_server server;
 	struct paxos_diskwork diskwork;
+	struct paxos_disktest disktest;
 	struct paxos_peers peers;
 	struct paxos_resume resume;
 	struct paxos_backing backing;

@@ -38,7 +38,7 @@ doc: |
   Permissions. Commands and dumps need CAP_NET_ADMIN in the user namespace that
   owns the network namespace, with these exceptions. If a group was created with
   GID, members of that Unix group may use PROPOSE, BARRIER, LEARN, the CLAIM
-  commands and STATUS (but not its dump). If it was also created with
+  commands, DISK_TEST and STATUS (but not its dump). If it was also created with
   GID_SNAPSHOTS, they may use TRIM (without ALL), SNAPSHOT_INSTALLED,
   CHANNEL_OPEN and CHANNEL_SEND too. Both the process that opened the socket and
   the sender must have GID as their effective or a supplementary group. RESULTS
@@ -652,7 +652,7 @@ definitions:
       -
         name: disk-failed
         doc: >-
-          a write failed
+          a write failed, or a test of the idle disk
       -
         name: disk-hung
         doc: >-
@@ -1884,6 +1884,13 @@ attribute-sets:
         type: u8
         enum: learn
         doc: As in STATUS, as it last reported; absent with an older module
+      -
+        name: disk-worked-ms
+        type: u64
+        doc: >-
+          Time since its disk last completed a journal write or passed a test,
+          as far as it has reported, without the report's time in transit;
+          absent with an older module
   -
     name: event
     name-prefix: paxos-event-a-
@@ -2773,6 +2780,19 @@ operations:
             - claim
             - report
             - generation
+    -
+      name: disk-test
+      doc: |
+        Ask the other voters of GROUP to test their disks, unless they have just
+        written to them. It uses no journal space, needs the same permission as
+        STATUS, and has no reply. The request may be lost, so repeat it until
+        STATUS shows a recent DISK_WORKED_MS for each voter. Older modules ignore
+        it.
+      attribute-set: paxos
+      do:
+        request:
+          attributes:
+            - group
 
 mcast-groups:
   list:

@@ -225,6 +225,7 @@ void paxos_replica_trim_all(struct paxos_replica *replica, u64 slot, u64 now_us)
 void paxos_replica_wrote(struct paxos_replica *replica, u64 writes, u64 total_us);
 void paxos_replica_set_priority(struct paxos_replica *replica, u8 priority);
 void paxos_replica_set_never_leads(struct paxos_replica *replica, bool never);
+void paxos_replica_set_disk_fault(struct paxos_replica *replica, u16 reason);
 void paxos_replica_prepare_stop(struct paxos_replica *replica, u64 now_us);
 void paxos_replica_rewrite_base(struct paxos_replica *replica, struct paxos_effects *fx);
 

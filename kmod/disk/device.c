@@ -19,6 +19,7 @@
 #include <linux/blkdev.h>
 #include <linux/file.h>
 #include <linux/fs.h>
+#include <linux/ktime.h>
 #include <linux/mm.h>
 #include <linux/netlink.h>
 #include <linux/sched.h>
@@ -200,7 +201,9 @@ static int sync_transfer(struct paxos_device *device, blk_opf_t operation, u64 o
 			err = -EIO;
 			break;
 		}
+		WRITE_ONCE(device->transfer_us, ktime_to_us(ktime_get()));
 		err = submit_bio_wait(&device->bio);
+		WRITE_ONCE(device->transfer_us, 0);
 		bio_uninit(&device->bio);
 		offset += part;
 		data += part;

@@ -27,6 +27,7 @@ struct paxos_device {
 	struct block_device *bdev;
 	u64 size;			/* bytes */
 	bool disowned;			/* all writes fail with -ESTALE; never cleared */
+	u64 transfer_us;		/* when @bio was submitted; 0: it is not in flight */
 	struct mutex lock;		/* protects @bio and @vecs; serializes transfers */
 	struct bio bio;
 	struct bio_vec vecs[PAXOS_DEVICE_CHUNK / PAXOS_BLOCK_SIZE];

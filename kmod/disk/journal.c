@@ -322,6 +322,21 @@ void paxos_journal_check_resume(struct paxos_journal *journal)
 		record_failure(journal, err);
 }
 
+int paxos_journal_test_read(struct paxos_journal *journal, u32 *copy)
+{
+	return paxos_supers_test_read(&journal->supers, copy);
+}
+
+int paxos_journal_test_write(struct paxos_journal *journal, u32 copy)
+{
+	return paxos_supers_test_write(&journal->supers, copy);
+}
+
+u64 paxos_journal_transfer_us(const struct paxos_journal *journal)
+{
+	return READ_ONCE(journal->device.transfer_us);
+}
+
 /**
  * paxos_journal_disown() - stop all writes, because the state in memory may be older than the
  * disk

@@ -151,6 +151,12 @@ int paxos_journal_trim(struct paxos_journal *journal, u64 slot);
 int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims);
 int paxos_journal_set_applications(struct paxos_journal *journal, u64 applications);
 
+/* The two steps of a disk test (super.c).  They sleep, and an error does not fail the journal. */
+int paxos_journal_test_read(struct paxos_journal *journal, u32 *copy);
+int paxos_journal_test_write(struct paxos_journal *journal, u32 copy);
+/* When the synchronous read or write in flight began; 0: there is none.  Any context. */
+u64 paxos_journal_transfer_us(const struct paxos_journal *journal);
+
 /*
  * Large batches (sizing.c).  paxos_journal_set_election() bounds the time that one may take; call
  * it before the first write.  While paxos_journal_wants_large() is true, the engine should queue

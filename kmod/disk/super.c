@@ -306,3 +306,49 @@ int paxos_supers_commit(struct paxos_supers *supers)
 		supers->now = supers->draft;
 	return supers->error;
 }
+
+/**
+ * paxos_supers_test_read() - choose the copy that a disk test may rewrite
+ * @supers: superblocks of a node that has started
+ * @copy: receives the mask of that copy, or 0 if nothing may be written
+ *
+ * A power cut may destroy the copy that is being written, so the other three must be intact.  If
+ * all are, the choice is copy 0, with which an update begins too.  Nothing may be written if
+ * something else seems to use the device.
+ *
+ * Return: 0, or the device's error if more than one copy is unreadable.
+ */
+int paxos_supers_test_read(struct paxos_supers *supers, u32 *copy)
+{
+	const struct paxos_super *ours = &supers->now, *found = supers->block;
+	u32 bad = supers->suspect, unreadable = 0, i;
+	u64 offset;
+	int err;
+
+	*copy = 0;
+	for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
+		offset = paxos_super_offset(i, supers->device->size);
+		err = paxos_device_read(supers->device, offset, supers->block, sizeof(*found));
+		if (err && ++unreadable > 1)
+			return err;
+		if (!err && is_taken_over(supers, found, i))
+			return 0;
+		if (err || !paxos_super_valid(found, offset))
+			bad |= 1u << i;
+		else if (found->sequence != ours->sequence ||
+			 memcmp(found->session_tag, ours->session_tag, sizeof(ours->session_tag)))
+			return 0;
+	}
+	if (!(bad & (bad - 1)))
+		*copy = bad ?: 1;
+	return 0;
+}
+
+/* Rewrite @copy.  After a failure it counts as invalid, even if a cache shows it as intact. */
+int paxos_supers_test_write(struct paxos_supers *supers, u32 copy)
+{
+	int err = write_copies(supers, &supers->now, copy);
+
+	supers->suspect = err ? copy : supers->suspect & ~copy;
+	return err;
+}

@@ -139,6 +139,13 @@ void paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *jo
 	pr_info("%s: commits use fdatasync\n", paxos_journal_device(journal));
 }
 
+/* Keep the error of a disk test from failing the next batch.  No batch may be in flight. */
+void paxos_backing_clear_error(struct paxos_backing *backing)
+{
+	if (backing->own && file_check_and_advance_wb_err(backing->own))
+		pr_debug("%s: cleared a writeback error\n", paxos_journal_device(backing->journal));
+}
+
 /* Close the file, if any, and @journal.  Also needed after paxos_backing_open() has failed. */
 void paxos_backing_close(struct paxos_backing *backing, struct paxos_journal *journal)
 {

@@ -35,6 +35,7 @@ struct paxos_backing {
 
 int paxos_backing_open(struct paxos_backing *backing, int fd, struct netlink_ext_ack *extack);
 void paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal);
+void paxos_backing_clear_error(struct paxos_backing *backing);
 void paxos_backing_close(struct paxos_backing *backing, struct paxos_journal *journal);
 
 /* The error with which the journal must fail, or 0. */
@@ -45,6 +46,12 @@ static inline int paxos_backing_error(const struct paxos_backing *backing)
 	if (i_size_read(backing->file->f_mapping->host) < backing->size)
 		return -EIO;
 	return READ_ONCE(file_inode(backing->file)->i_nlink) ? 0 : PAXOS_BACKING_DELETED;
+}
+
+static inline bool paxos_backing_frozen(const struct paxos_backing *backing)
+{
+	return backing->file &&
+	       READ_ONCE(file_inode(backing->file)->i_sb->s_writers.frozen) != SB_UNFROZEN;
 }
 
 #endif /* _PAXOS_BACKING_H */

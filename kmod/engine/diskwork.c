@@ -91,6 +91,7 @@ static void super_work(struct work_struct *work)
 	if (err)
 		pr_err("group %s: cannot record the size of large batches: error %d\n",
 		       group->name, -err);
+	paxos_disktest_run(group);
 	paxos_memory_end(memory);
 }
 

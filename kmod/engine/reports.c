@@ -2,6 +2,7 @@
 /*
  * Reports: each node tells its peers its trim point, its claims and what its applications say about
  * themselves.  STATUS shows the result, and retain.c learns from it what the peers have saved.
+ * Reports also carry the requests for disk tests (disktest.c), and their results.
  * This file owns struct paxos_reports, and fills in struct paxos_saved.
  *
  * A REPORT is one datagram that replaces the previous one.  Like a HELLO it is repeated instead of
@@ -13,6 +14,7 @@
  * Runs in the engine thread under the engine lock, except as noted.
  */
 #include <linux/ktime.h>
+#include <linux/math64.h>
 #include <linux/slab.h>
 
 #include "../../include/paxos/version.h"
@@ -57,6 +59,15 @@ void paxos_reports_set_machine(struct paxos_group *group, const struct paxos_rep
 	}
 	spin_lock(&group->published.lock);
 	memset(&group->reports.own[PAXOS_MACHINE_INDEX], 0, sizeof(*report));
+	spin_unlock(&group->published.lock);
+}
+
+/* Ask the other voters once to test their disks.  Called without the engine lock. */
+void paxos_reports_test_disks(struct paxos_group *group)
+{
+	spin_lock(&group->published.lock);
+	group->reports.test_disks = true;
+	WRITE_ONCE(group->reports.fresh, true);
 	spin_unlock(&group->published.lock);
 }
 
@@ -171,6 +182,10 @@ void paxos_reports_receive(struct paxos_group *group, u32 member, const struct p
 	/* The peer has just started, and may have dropped this node's last REPORT. */
 	if (!last || last->session != peer->session)
 		group->reports.interval_us = 0;
+	if (peer->report.test_disk && group->published.view.voter) {
+		group->disktest.wanted = true;
+		group->reports.interval_us = 0;
+	}
 	replace_peer(group, member, peer);
 }
 
@@ -389,17 +404,21 @@ static void add_ordinary(const struct paxos_claims *claims, struct paxos_node_re
 /* Not inlined, because of its stack frame. */
 static noinline u32 write_report(struct paxos_group *group, u64 wanted, u8 *body)
 {
+	u64 disk_ms = div_u64(group->now_us - group->disktest.worked_us, USEC_PER_MSEC);
 	struct paxos_reports *reports = &group->reports;
 	struct paxos_node_report report = {
 		.number = ++reports->number, .trim = reports->trim, .wanted = wanted,
 		.size = paxos_journal_size(group->journal),
 		.used = paxos_journal_used(group->journal),
+		.disk_ms = min_t(u64, 1 + disk_ms, U32_MAX),
 	};
 	u32 i;
 
 	spin_lock(&group->published.lock);
 	paxos_reports_update_presence(reports);
 	WRITE_ONCE(reports->fresh, false);
+	report.test_disk = reports->test_disks;
+	reports->test_disks = false;
 	for (i = 0; i < PAXOS_APPLICATIONS && report.claims < PAXOS_PEER_CLAIMS_MAX; i++)
 		add_application(group, &report, i);
 	spin_unlock(&group->published.lock);

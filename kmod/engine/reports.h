@@ -22,7 +22,8 @@ struct paxos_peer_report {
 struct paxos_reports {
 	/* Under published.lock. */
 	struct paxos_report own[PAXOS_APPLICATIONS];
-	bool fresh;			/* @own has changed since the last REPORT */
+	bool fresh;			/* @own or @test_disks has changed since the last REPORT */
+	bool test_disks;		/* the next REPORT asks for disk tests */
 	/* Each application's socket, with a reference; may be NULL. */
 	struct paxos_requester *socket[PAXOS_APPLICATIONS];
 	bool closed;			/* the group has ended, so @socket stays empty */
@@ -51,6 +52,7 @@ void paxos_reports_set(struct paxos_group *group, u32 application,
 void paxos_reports_set_machine(struct paxos_group *group, const struct paxos_report *report);
 void paxos_reports_attach(struct paxos_group *group, u32 application,
 			  struct paxos_requester *socket, bool replace);
+void paxos_reports_test_disks(struct paxos_group *group);
 void paxos_reports_close(struct paxos_group *group);
 void paxos_reports_exit(struct paxos_reports *reports);
 

@@ -161,7 +161,7 @@ static bool prepare_write(struct paxos_group *group)
 	struct paxos_hard_state hard_state;
 
 	if (group->failed || !(batch->urgent || forced) || paxos_journal_busy(group->journal) ||
-	    paxos_diskwork_hold(&group->diskwork))
+	    paxos_diskwork_hold(&group->diskwork) || group->disktest.writing)
 		return false;
 	paxos_diskwork_set_format(group, log_format);
 	if (!paxos_journal_has_format(group->journal, log_format))

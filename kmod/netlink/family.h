@@ -124,6 +124,7 @@ int paxos_nl_snapshot_installed(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_claim_set(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_claim_del(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_claim_report(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_disk_test(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_finalize(struct sk_buff *skb, struct genl_info *info);
 
 /* channel.c */

@@ -30,6 +30,7 @@ DOIT(group_set)
 DOIT(channel_open)
 DOIT(channel_send)
 DOIT(claim_report)
+DOIT(disk_test)
 
 static const struct genl_ops operations[] = {
 	{
@@ -188,5 +189,10 @@ static const struct genl_ops operations[] = {
 		.doit = claim_report_doit,
 		.policy = paxos_claim_report_policy,
 		.maxattr = PAXOS_A_REPORT,
+	}, {
+		.cmd = PAXOS_CMD_DISK_TEST,
+		.doit = disk_test_doit,
+		.policy = paxos_disk_test_policy,
+		.maxattr = PAXOS_A_GROUP,
 	},
 };

@@ -185,6 +185,10 @@ const struct nla_policy paxos_claim_report_policy[PAXOS_A_REPORT + 1] = {
 	[PAXOS_A_REPORT]		= { .type = NLA_NESTED },
 };
 
+const struct nla_policy paxos_disk_test_policy[PAXOS_A_GROUP + 1] = {
+	[PAXOS_A_GROUP]			= { .type = NLA_STRING },
+};
+
 const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_SEQUENCE + 1] = {
 	[PAXOS_PROPOSAL_A_VALUE]	= { .type = NLA_BINARY },
 	[PAXOS_PROPOSAL_A_COOKIE]	= { .type = NLA_U64 },

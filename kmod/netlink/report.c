@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* The CLAIM_REPORT command, by which an application says how it is doing. */
+/*
+ * The commands that go into this node's REPORT: CLAIM_REPORT, by which an application says how it
+ * is doing, and DISK_TEST.
+ */
 #include <net/netlink.h>
 
 #include "../compat.h"
@@ -74,4 +77,17 @@ int paxos_nl_claim_report(struct sk_buff *skb, struct genl_info *info)
 		paxos_reports_set(group, paxos_application_index(name), &report);
 	paxos_group_drop(group);
 	return err;
+}
+
+/* The request waits for the engine's next run, so a flood of them does not occupy the engine. */
+int paxos_nl_disk_test(struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_group *group;
+
+	group = paxos_nl_group_to_read(skb, info->attrs[PAXOS_A_GROUP], info->extack);
+	if (IS_ERR(group))
+		return PTR_ERR(group);
+	paxos_reports_test_disks(group);
+	paxos_group_drop(group);
+	return 0;
 }

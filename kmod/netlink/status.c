@@ -238,6 +238,9 @@ static bool put_node_report(struct sk_buff *skb, const struct snapshot *snap,
 			return true;
 	return nla_put_u64_64bit(skb, PAXOS_PEER_A_CLAIMS_MS, ago_ms(snap, peer->received_us),
 				 pad) ||
+	       (report->disk_ms &&
+		nla_put_u64_64bit(skb, PAXOS_PEER_A_DISK_WORKED_MS,
+				  ago_ms(snap, peer->received_us) + report->disk_ms - 1, pad)) ||
 	       nla_put_u64_64bit(skb, PAXOS_PEER_A_TRIM, report->trim, pad) ||
 	       (report->wanted && nla_put_u64_64bit(skb, PAXOS_PEER_A_WANTED, report->wanted, pad));
 }

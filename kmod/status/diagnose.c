@@ -160,7 +160,7 @@ static void explain_exclusive(const struct paxos_group *group, struct paxos_view
  * Is @took_us too long to be a transient delay?  The threshold is twice the core's limit for a hung
  * disk.
  */
-static bool too_long(const struct paxos_group *group, u64 took_us)
+bool paxos_diagnose_too_long(const struct paxos_group *group, u64 took_us)
 {
 	return took_us >= 2 * max_t(u64, group->election_ms * USEC_PER_MSEC, PAXOS_HUNG_MIN_US);
 }
@@ -172,6 +172,16 @@ static bool needs_disk(const struct paxos_view *view)
 	       view->state == PAXOS_STATE_UNCONFIRMED || view->state == PAXOS_STATE_JOINING;
 }
 
+static void explain_test(const struct paxos_group *group, struct paxos_view *view)
+{
+	if (!group->disktest.error || !needs_disk(view))
+		return;
+	set_reason(view, PAXOS_REASON_DISK_FAILED,
+		   "a test of the idle disk failed, error %d; this node cannot vote until a write succeeds on %s",
+		   -group->disktest.error, paxos_journal_device(group->journal));
+	paxos_diagnose_cannot_vote(view, false);
+}
+
 /*
  * Report a disk that neither completes nor fails a write, which fail-stop cannot detect.  This
  * overrides the core's reason: a node that waits for its disk neither leads nor votes, so "no
@@ -179,9 +189,10 @@ static bool needs_disk(const struct paxos_view *view)
  */
 static void explain_hang(const struct paxos_group *group, struct paxos_view *view)
 {
-	u64 waits_us = paxos_journal_write_age_us(group->journal, group->now_us);
+	u64 waits_us = max(paxos_journal_write_age_us(group->journal, group->now_us),
+			   group->disktest.waits_us);
 
-	if (!needs_disk(view) || !too_long(group, waits_us))
+	if (!needs_disk(view) || !paxos_diagnose_too_long(group, waits_us))
 		return;
 	set_reason(view, PAXOS_REASON_DISK_HUNG,
 		   "the disk has not responded for %llu s; this node cannot vote until a write completes on %s",
@@ -198,7 +209,7 @@ static bool slot_is_stalled(struct paxos_group *group, const struct paxos_view *
 		stall->slot = view->open;
 		stall->since_us = group->now_us;
 	}
-	return stall->slot && too_long(group, group->now_us - stall->since_us);
+	return stall->slot && paxos_diagnose_too_long(group, group->now_us - stall->since_us);
 }
 
 /* "slot 7: proposed 12 s ago, accepted by 1 of 3 voters; not by 2, 3: see their status" */
@@ -239,7 +250,8 @@ static bool is_stuck(struct paxos_group *group, const struct paxos_view *view)
 	}
 	/* progress.c decides whether the entries are only waiting for a saturated link. */
 	stall->behind_us = max(stall->behind_us, group->advance.link_us);
-	return view->state == PAXOS_STATE_OK && too_long(group, group->now_us - stall->behind_us);
+	return view->state == PAXOS_STATE_OK &&
+	       paxos_diagnose_too_long(group, group->now_us - stall->behind_us);
 }
 
 static void explain_stuck(const struct paxos_group *group, struct paxos_view *view)
@@ -292,7 +304,7 @@ static void explain_late(const struct paxos_group *group, struct paxos_view *vie
 bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 			   char reason[PAXOS_REASON_MAX + 1])
 {
-	if (!too_long(group, silent_us))
+	if (!paxos_diagnose_too_long(group, silent_us))
 		return false;
 	scnprintf(reason, PAXOS_REASON_MAX + 1,
 		  "this node has been stalled for %llu s: its disk accepts no requests, or the host is too busy",
@@ -308,6 +320,7 @@ void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 	explain_room(group, view, paxos_diagnose_room(group));
 	explain_claim(group, view, paxos_diagnose_room(group));
 	explain_exclusive(group, view);
+	explain_test(group, view);
 	explain_hang(group, view);
 	if (slot_is_stalled(group, view) && !view->reason[0])
 		explain_stall(group, view);

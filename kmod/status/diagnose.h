@@ -23,6 +23,7 @@ struct paxos_stall {
 
 void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view);
 void paxos_diagnose_cannot_vote(struct paxos_view *view, bool not_receiving);
+bool paxos_diagnose_too_long(const struct paxos_group *group, u64 took_us);
 bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 			   char reason[PAXOS_REASON_MAX + 1]);
 void paxos_diagnose_late(struct paxos_group *group, u64 late_us);

@@ -78,8 +78,10 @@ void paxos_publish(struct paxos_group *group)
 	spin_unlock(&published->lock);
 	if (group->viewed) {
 		paxos_events_poll(group);
-		if (group->phase == PAXOS_PHASE_RUNNING)
+		if (group->phase == PAXOS_PHASE_RUNNING) {
 			paxos_handover_poll(group);
+			paxos_disktest_poll(group);
+		}
 	}
 	if (wake_learners)
 		paxos_learners_wake(group);

@@ -66,7 +66,7 @@ realtime_parts="load keys flushes sleep why"
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
 protocol_parts="modes transfer members full trim sessions"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
-storage_parts="disks flakey blocks"
+storage_parts="disks flakey blocks idle"
 timing_parts="learner barrier"
 guard_parts="rot clone safeguards"
 recovery_parts="recovery addresses claims channels health handover routes"

@@ -244,6 +244,13 @@ static int take_status(void *context, struct nlattr **attr)
 	return 0;
 }
 
+int ipc_disk_test(struct ipc *ipc, const char *group)
+{
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_DISK_TEST, group, 0);
+
+	return message ? ipc_call(ipc, message, 0, NULL, NULL, IPC_FAMILY_TIMEOUT_MS) : -ENOMEM;
+}
+
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 {
 	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_STATUS, group, 0);

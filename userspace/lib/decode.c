@@ -171,6 +171,8 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	else
 		peer->can_vote = peer->voter && peer->health == PAXOS_HEALTH_OK && !peer->full;
 	peer->reason_code = ipc_u16(attr[PAXOS_PEER_A_REASON_CODE]);
+	peer->tests_disk = attr[PAXOS_PEER_A_DISK_WORKED_MS];
+	peer->disk_worked_ms = ipc_u64(attr[PAXOS_PEER_A_DISK_WORKED_MS]);
 	peer->version = ipc_u32(attr[PAXOS_PEER_A_VERSION]);
 	peer->log_format_max = ipc_u8(attr[PAXOS_PEER_A_LOG_FORMAT_MAX]);
 	peer->window = ipc_u32(attr[PAXOS_PEER_A_WINDOW]);

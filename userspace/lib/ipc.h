@@ -155,6 +155,8 @@ struct ipc_peer {
 	/* False: it has an older module, or has not been heard, so the rest is unknown. */
 	bool reports;
 	uint64_t reports_ms;	/* the age of the rest, which is kept while it is unreachable */
+	bool tests_disk;	/* older modules do not, and report no @disk_worked_ms */
+	uint64_t disk_worked_ms;	/* the time since its disk last proved to work */
 	uint64_t trim;		/* its trim point */
 	uint64_t wanted;	/* it has no application, and needs one to save this slot; or 0 */
 	/* As in struct ipc_status: those of its applications, then its lowest other ones. */
@@ -302,6 +304,7 @@ int ipc_key_change(struct ipc *ipc, uint8_t command, const char *group, uint32_t
 /* Replaces the report of application @name.  @generation may be 0. */
 int ipc_claim_report(struct ipc *ipc, const char *group, const char *name,
 		     const struct ipc_report *report, uint64_t generation);
+int ipc_disk_test(struct ipc *ipc, const char *group);
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status);
 
 /* Whole lists, in new memory. */

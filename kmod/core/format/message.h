@@ -180,6 +180,9 @@
  *	slot	the sender's trim point
  *	number	number of the report in the sender's session
  *	echo	the slot that the sender wants an application to save; 0: none
+ *	index	low half of 1 + the milliseconds since the sender's disk last worked
+ *	count	high half of that number, which is 0 from module 0.4.0 or older
+ *	flags	TEST_DISK
  *	items	one byte string for each claim (struct paxos_wire_claim in report.h)
  *
  * An entry item is a struct paxos_wire_entry followed by the entry.  A byte string is a __le32
@@ -246,6 +249,7 @@ enum paxos_message_type {
  * follower to count.  BARRIER_ANSWER: the slot may still be undecided.
  */
 #define PAXOS_FLAG_DIRECT	0x100
+#define PAXOS_FLAG_TEST_DISK	0x200	/* REPORT: each voter should test its disk, and report */
 
 /* A node that supports this log format understands PAXOS_FLAG_DIRECT, in a log of any format. */
 #define PAXOS_LOG_FORMAT_DIRECT	4u

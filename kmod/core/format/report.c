@@ -53,6 +53,9 @@ u32 paxos_report_write(const struct paxos_node_report *report, u64 now_us, u8 *b
 		.echo = report->wanted,
 		.ballot = report->size,
 		.commit = report->used,
+		.index = report->disk_ms & 0xffff,
+		.count = report->disk_ms >> 16,
+		.flags = report->test_disk ? PAXOS_FLAG_TEST_DISK : 0,
 	};
 	struct paxos_writer writer;
 	u32 i;
@@ -120,6 +123,8 @@ bool paxos_report_read(struct paxos_node_report *report, u64 now_us, const struc
 	report->wanted = m->echo;
 	report->size = m->ballot;
 	report->used = port_min(m->commit, m->ballot);
+	report->disk_ms = (u32)m->count << 16 | m->index;
+	report->test_disk = m->flags & PAXOS_FLAG_TEST_DISK;
 	while (report->claims < PAXOS_PEER_CLAIMS_MAX && paxos_message_next(m, &cursor, &item))
 		if (!read_claim(&report->claim[report->claims++], now_us, &item))
 			return false;

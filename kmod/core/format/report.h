@@ -38,6 +38,8 @@ struct paxos_node_report {
 	u64 trim;
 	u64 wanted;			/* see PAXOS_PEER_A_WANTED; 0: none */
 	u64 size, used;			/* of its journal, in bytes; 0 from module 0.3.0 */
+	u32 disk_ms;			/* 1 + the time since its disk last worked; 0: unknown */
+	bool test_disk;			/* see PAXOS_FLAG_TEST_DISK */
 	u32 claims;			/* elements of @claim in use */
 	struct paxos_reported_claim claim[PAXOS_PEER_CLAIMS_MAX];
 };

@@ -50,3 +50,12 @@ void paxos_note_commit_restored(struct paxos_replica *r, u64 slot)
 	r->journal.commit.value = slot;
 	r->journal.commit.durable = slot;
 }
+
+/*
+ * The caller has found without a batch that the disk fails or hangs.  @reason is an enum
+ * paxos_reason, or 0 if the disk works.  This affects only the health that the node reports.
+ */
+void paxos_replica_set_disk_fault(struct paxos_replica *r, u16 reason)
+{
+	r->journal.fault = reason;
+}

@@ -49,6 +49,7 @@ struct paxos_journal_state {
 	u64 waiting_us;
 	/* The commit index as recorded in the journal.  It is at most the replica's @commit. */
 	struct paxos_durable_value commit;
+	u16 fault;			/* see paxos_replica_set_disk_fault() */
 	bool low;			/* only the space reserved for a trim is left (record.h) */
 	u8 log_format;			/* the newest format that a recorded entry switches to */
 };

@@ -30,6 +30,8 @@ u16 paxos_health_impairment(const struct paxos_replica *r)
 					  PAXOS_REASON_BOOTSTRAP_WAITING;
 	if (paxos_disk_hangs(r))
 		return PAXOS_REASON_DISK_HUNG;
+	if (r->journal.fault)
+		return r->journal.fault;
 	if (r->journal.low)
 		return PAXOS_REASON_JOURNAL_EXHAUSTED;
 	return r->space.full ? PAXOS_REASON_JOURNAL_FULL : 0;

@@ -4,7 +4,7 @@
 #include "../../../kmod/core/format/report.h"
 
 static const struct paxos_node_report sample = {
-	.number = 7, .trim = 40, .wanted = 90, .claims = 2,
+	.number = 7, .trim = 40, .wanted = 90, .disk_ms = 70000, .test_disk = true, .claims = 2,
 	.claim = {
 		{ "libpaxos", true, true, 50,
 		  { PAXOS_PRESENCE_ABSENT, true, true, 8000, 60, 55, ~0ull, "disk\tfull" } },

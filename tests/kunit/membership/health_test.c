@@ -55,6 +55,26 @@ static void a_voter_with_a_hung_disk_does_not_count(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->tolerance, 1);
 }
 
+static void a_voter_whose_disk_test_fails_does_not_count(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	paxos_replica_set_disk_fault(lab->node[C].replica, PAXOS_REASON_DISK_FAILED);
+	lab_live(lab, 300);
+	expect_degraded(lab, PAXOS_REASON_DISK_FAILED);
+}
+
+static void a_restart_is_not_loss_on_the_link(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+	struct paxos_link_survey *link = &lab->node[A].replica->peer[C].link;
+
+	link->history.lost[link->rounds++] = 8;
+	lab_restart(lab, C);
+	lab_meet(lab);
+	KUNIT_EXPECT_EQ(test, link->history.lost[0], 0);
+}
+
 static void a_change_does_not_count_a_voter_that_has_just_failed(struct kunit *test)
 {
 	struct lab *lab = healthy(test);
@@ -227,6 +247,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_stopped_voter_does_not_count),
 	KUNIT_CASE(a_change_does_not_count_a_voter_that_has_just_failed),
 	KUNIT_CASE(a_voter_with_a_hung_disk_does_not_count),
+	KUNIT_CASE(a_voter_whose_disk_test_fails_does_not_count),
+	KUNIT_CASE(a_restart_is_not_loss_on_the_link),
 	KUNIT_CASE(a_change_does_not_count_a_voter_that_only_sends),
 	KUNIT_CASE(a_change_finds_a_hung_disk_in_an_idle_group),
 	KUNIT_CASE(a_change_finds_a_new_cut_between_the_others),

@@ -60,6 +60,23 @@ stops_at_an_error() {
 		! paxosctl propose kv later
 }
 
+# Reads would come from the page cache.  The first pause lets the file system become idle too.
+notices_an_error_when_idle() {
+	sleep 1 && sync && set_table "flakey $disk 0 0 1000 1 error_writes" && sleep 32 &&
+		state_is disk-failed
+}
+
+recovers_by_itself() {
+	set_table "$intact" && sleep 6 && paxosctl status kv --check && paxosctl propose kv again
+}
+
+stops_while_frozen() {
+	local status
+	sleep 1 && fsfreeze --freeze /mnt && sleep 34 && state_is disk-hung && paxosctl -t 5 down kv
+	status=$?
+	fsfreeze --unfreeze /mnt && [ $status = 0 ] && start_on_file
+}
+
 restarts_intact() {
 	paxosctl down kv && umount /mnt && mount /dev/mapper/under /mnt && start_on_file &&
 		is 51 eval 'paxosctl learn kv --raw | grep -c "^value\|thawed"'
@@ -87,6 +104,9 @@ for mkfs in "ext4 -F -b 4096 -N 64" "xfs -f"; do
 done
 ok "ext4 without a journal: a node starts" begin_on ext4 -F -b 4096 -N 64 -O ^has_journal
 ok "ext4 without a journal: every commit flushes the disk" commit_values 0
+ok "an idle node reports a frozen file system, and can stop" stops_while_frozen
+ok "an idle node notices that the disk under its file fails" notices_an_error_when_idle
+ok "it recovers with that disk" recovers_by_itself
 ok "ext4 without a journal: a deleted file stops the node" stops_when_deleted
 ok "no kernel warning" no_warning
 ok "the disk is released" eval "dmsetup remove under && losetup -d $disk && rm /tmp/disk"

@@ -68,12 +68,18 @@ static bool prevents_return(const struct difference *difference)
 
 static int check_journal(const struct conf *conf, const struct ipc_status *status)
 {
+	if (!strncmp(conf->add.device, "/dev/", 5) && strncmp(conf->add.device, "/dev/shm/", 9) &&
+	    access(conf->add.device, F_OK))
+		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(device)],
+				 "the device %s does not exist: check its name, and see dmesg for a disk that has left the system",
+				 conf->add.device);
 	if (!device_is_running(conf->add.device, status->device))
 		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(device)],
 				 "the journal in use is not %s, or no longer has that name; if its file was deleted, copy it back from its loop device (see losetup) before any stop",
 				 conf->add.device);
 	/* A disk that is known to be faulty has to be stopped for its repair. */
 	if (status->disk_error || status->reason_code == PAXOS_REASON_DISK_HUNG ||
+	    status->reason_code == PAXOS_REASON_DISK_FAILED ||
 	    status->state == PAXOS_STATE_STARTING ||
 	    !device_is_overwritten(conf->add.device, status->cluster, status->node,
 				   status->incarnation))

@@ -122,6 +122,20 @@ static bool is_chosen(struct wait *wait, const struct ipc_status *status)
 	return status->delivered >= wait->slot;
 }
 
+/* A voter that counts, but whose disk has not worked since the status first looked safe; or 0. */
+static uint16_t untested_voter(const struct wait *wait, const struct ipc_status *status)
+{
+	for (unsigned int i = 0; wait->safe.time_us && i < status->peers; i++) {
+		const struct ipc_peer *peer = &status->peer[i];
+		uint64_t age_us = peer->disk_worked_ms * 1000 + peer->rtt_us / 2;
+
+		if (peer->can_vote && peer->tests_disk &&
+		    wait->safe.time_us + age_us >= wait->asked_us)
+			return peer->node;
+	}
+	return 0;
+}
+
 /*
  * A peer that was stopped a moment ago counts as up until an election timeout has passed.
  * The module's verdict therefore holds once every peer that it counts was heard from after the
@@ -153,7 +167,8 @@ static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 				       since->time_us + age_us >= wait->asked_us))
 			return false;
 	}
-	return wait->asked_us >= since->time_us + notice_ms * 1000 && !indispensable(wait, status);
+	return wait->asked_us >= since->time_us + notice_ms * 1000 &&
+	       !untested_voter(wait, status) && !indispensable(wait, status);
 }
 
 /* Waiting cannot repair a file.  A node that has to be replaced need not return. */
@@ -237,6 +252,10 @@ static int timed_out(const struct wait *wait, const struct ipc_status *status, i
 		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s; accept that with --force",
 			    timeout_ms / 1000.0, status->node, status->group,
 			    indispensable(wait, status));
+	if (untested_voter(wait, status))
+		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: node %u has not confirmed that its disk works",
+			    timeout_ms / 1000.0, status->node, status->group,
+			    untested_voter(wait, status));
 	if (wait->reached == is_safe_to_stop)
 		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s",
 			    timeout_ms / 1000.0, status->node, status->group,
@@ -283,6 +302,9 @@ static int await(struct ipc *ipc, const char *group, struct wait *wait, int defa
 				    status->group, status->voters == 1 ? "1 voter" : "2 voters");
 		if (wait->last)
 			return timed_out(wait, status, timeout_ms);
+		error = untested_voter(wait, status) ? ipc_disk_test(ipc, group) : 0;
+		if (error)
+			return ipc_fail(ipc, error);
 		nanosleep(&pause, NULL);
 	}
 }

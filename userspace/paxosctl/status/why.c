@@ -526,6 +526,11 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 	case PAXOS_REASON_LEADER_UNREACHABLE:
 		say(list, "check routes and packet filters between this node and the leader, in both directions");
 		break;
+	case PAXOS_REASON_DISK_FAILED:
+		say(list, "see dmesg and repair %s, but keep its contents; the node resumes when a test of the disk succeeds",
+		    status->device);
+		say_restart(list, status, "if the device has to be attached or mounted again");
+		break;
 	case PAXOS_REASON_DISK_HUNG:
 	case PAXOS_REASON_ENGINE_STALLED:
 		say(list, "check %s, the CPU load and dmesg; the node resumes when the stall ends",
