@@ -38,8 +38,8 @@ doc: |
   Permissions. Commands and dumps need CAP_NET_ADMIN in the user namespace that
   owns the network namespace, with these exceptions. If a group was created with
   GID, members of that Unix group may use PROPOSE, BARRIER, LEARN, the CLAIM
-  commands, DISK_TEST and STATUS (but not its dump). If it was also created with
-  GID_SNAPSHOTS, they may use TRIM (without ALL), SNAPSHOT_INSTALLED,
+  commands, DISK_TEST and STATUS (but not its dump). If it was also created
+  with GID_SNAPSHOTS, they may use TRIM (without ALL), SNAPSHOT_INSTALLED,
   CHANNEL_OPEN and CHANNEL_SEND too. Both the process that opened the socket and
   the sender must have GID as their effective or a supplementary group. RESULTS
   needs no permission. Any process in the network namespace may join the
@@ -2786,8 +2786,8 @@ operations:
         Ask the other voters of GROUP to test their disks, unless they have just
         written to them. It uses no journal space, needs the same permission as
         STATUS, and has no reply. The request may be lost, so repeat it until
-        STATUS shows a recent DISK_WORKED_MS for each voter. Older modules ignore
-        it.
+        STATUS shows a recent DISK_WORKED_MS for each voter. A peer with an
+        older module ignores it.
       attribute-set: paxos
       do:
         request:

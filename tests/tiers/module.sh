@@ -72,7 +72,7 @@ guard_parts="rot clone safeguards"
 recovery_parts="recovery addresses claims channels health handover routes"
 
 # Only make lab runs these; other parts cover their subjects in make check.
-lab_parts="inspect rollback salvage stalls"
+lab_parts="inspect rollback salvage stalls freezer"
 
 # make check has no debug kernel.  This guest instead checks the slab caches that the module uses.
 slub_debug='slub_debug=FZP,kmalloc-*,skbuff_*,bio*,UDP*,NETLINK,net_namespace'
