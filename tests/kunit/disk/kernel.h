@@ -119,6 +119,7 @@ extern u64 disk_now_us;
 #define ktime_to_us(time)		((u64)(time))
 
 /* Numbers and bits */
+#define U32_MAX				(~0u)
 #define U64_MAX				(~0ull)
 #define SZ_128K				(128u << 10)
 #define SZ_1M				(1u << 20)

@@ -11,6 +11,7 @@ struct paxos_group;
 struct paxos_request {};
 
 #include "../../../include/paxos/application.h"
+#include "../../../kmod/engine/disktest.h"
 #include "../../../kmod/engine/reports.h"
 #include "../../../kmod/engine/retain.h"
 
@@ -27,6 +28,7 @@ struct paxos_group {
 	struct paxos_journal *journal;
 	struct paxos_retain retain;
 	struct paxos_reports reports;
+	struct paxos_disktest disktest;
 	struct paxos_claims claims;
 	struct {
 		struct paxos_hdr hdr;
