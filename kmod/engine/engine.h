@@ -24,6 +24,7 @@ struct paxos_engine {
 	/* The latest time for the next run.  Only the thread uses it, also without the lock. */
 	u64 wake_us;
 	u64 paths_us;			/* the paths' next timer, as of the last run */
+	bool committing;		/* a commit is waiting for this run */
 
 	/* The last LSN that the core accepted in a WRITTEN event; at most paxos_group.durable. */
 	u64 durable_reported;

@@ -172,11 +172,26 @@ static bool prepare_write(struct paxos_group *group)
 	return group->engine.write && group->blocked;
 }
 
+/* Is this run on the path of a commit?  If so, periodic work waits briefly for a later run. */
+static bool is_committing(const struct paxos_group *group, u64 durable_before)
+{
+	return group->batch->urgent || group->durable != durable_before ||
+	       group->queue.proposals_given || !list_empty(&group->queue.done);
+}
+
+static u64 tick_slack_us(const struct paxos_group *group)
+{
+	return (u64)group->heartbeat_ms * USEC_PER_MSEC / TICK_SLACK;
+}
+
 static void step_tick(struct paxos_group *group)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_TICK };
+	u64 late_us = group->now_us - paxos_replica_next_us(group->replica);
 
-	paxos_diagnose_late(group, group->now_us - paxos_replica_next_us(group->replica));
+	if (group->engine.committing && late_us < tick_slack_us(group))
+		return;
+	paxos_diagnose_late(group, late_us);
 	paxos_step_event(group, &event);
 }
 
@@ -184,6 +199,7 @@ static void step_tick(struct paxos_group *group)
 static bool run_replica(struct paxos_group *group)
 {
 	struct paxos_paths *paths = group->transmit.paths;
+	u64 durable = group->durable;
 	bool more;
 
 	update_journal_space(group);
@@ -206,6 +222,7 @@ static bool run_replica(struct paxos_group *group)
 		paxos_paths_expire(paths, group->now_us);
 	if (paths->work)
 		paxos_transmit_due(group);
+	group->engine.committing = is_committing(group, durable);
 	if (group->now_us >= paxos_replica_next_us(group->replica))
 		step_tick(group);
 	more |= paxos_step_flush(group);
@@ -229,7 +246,7 @@ static u64 next_run_us(struct paxos_group *group)
 		return next;
 	/* If the engine has recently run for other reasons, the tick can probably share a run. */
 	next = min(next, paxos_replica_next_us(group->replica) +
-			 (group->viewed ? 0 : heartbeat_us / TICK_SLACK));
+			 (group->viewed && !group->engine.committing ? 0 : tick_slack_us(group)));
 	next = min(next, paxos_replica_flush_us(group->replica));
 	group->engine.paths_us = paxos_paths_next_us(group->transmit.paths);
 	next = min(next, group->engine.paths_us);

@@ -39,6 +39,9 @@ static bool advance_view(struct paxos_group *group, struct paxos_published *publ
 	u64 slots = published->view.delivered - published->viewed_slot;
 	u64 age_max_us = slots && slots <= LIGHT_SLOTS ? LIGHT_VIEW_US : VIEW_US;
 
+	/* Under a light load, a run that delays no commit will follow soon. */
+	if (group->engine.committing && slots <= LIGHT_SLOTS)
+		age_max_us = PAXOS_PUBLISH_MAX_US;
 	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
 	       group->now_us - published->viewed_us < age_max_us &&
 	       published->room == paxos_diagnose_room(group) &&
