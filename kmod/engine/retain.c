@@ -228,9 +228,19 @@ static bool is_server(const struct paxos_group *group, u32 i)
 	return saved->serving & paxos_bit(i) || (peer->voter && !peer->never_leads);
 }
 
+/* Roles are not durable.  Among three voters, a second tie-breaker would leave no tolerance. */
+static bool may_be_tie_breaker(const struct paxos_group *group, u32 i)
+{
+	const struct paxos_view *view = &group->published.view;
+
+	return view->voters > 3 && !view->peer[i].heard &&
+	       !(group->retain.saved.serving & paxos_bit(i));
+}
+
 struct copies {
 	u32 servers;
 	u64 enough;		/* enough of them have the log, or a snapshot, through this slot */
+	u64 any;		/* one of them has */
 };
 
 /*
@@ -249,6 +259,8 @@ static struct copies count_copies(const struct paxos_group *group, bool assume)
 		if (!is_server(group, i))
 			continue;
 		has = assume && view->peer[i].can_vote ? U64_MAX : view->peer[i].durable;
+		if (!assume && may_be_tie_breaker(group, i))
+			has = 0;
 		for (k = ARRAY_SIZE(highest) - 1; k; k--)
 			highest[k] = max(highest[k], min(highest[k - 1], has));
 		highest[0] = max(highest[0], has);
@@ -256,6 +268,7 @@ static struct copies count_copies(const struct paxos_group *group, bool assume)
 	}
 	needed = min_t(u32, (view->voters + 1) / 2, copies.servers);
 	copies.enough = highest[max(needed, 2u) - 1];
+	copies.any = highest[0];
 	return copies;
 }
 
@@ -273,9 +286,12 @@ static u64 second_copy_bound(const struct paxos_group *group)
 	copies = count_copies(group, false);
 	if (READ_ONCE(group->retain.keep_copy))
 		return copies.enough;
-	/* No other server could use the slots; for a low journal, see trim_for_space(). */
-	if (copies.servers < 2 || paxos_journal_low(group->journal))
+	/* For a low journal, see trim_for_space(). */
+	if (!copies.servers || paxos_journal_low(group->journal))
 		return U64_MAX;
+	/* A sole server needs no second copy, but a majority of tie-breakers can outrun it. */
+	if (copies.servers == 1)
+		return copies.any;
 	if (!paxos_journal_uses(group->journal, 7))
 		return copies.enough;
 	least = max(least_useful_trim(&group->published.view) + 1,

@@ -1,76 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Retain: what kmod/engine/retain.c asks for makes room. */
 #include "disk.h"
+#include "retain_group.h"
 
-/* Of a group and of its requests, what it knows. */
-#define _PAXOS_GROUP_H
-#define _PAXOS_REQUEST_H
-#define LIST_HEAD(name)			struct list_head name
-#define list_add(entry, list)		((list)->next = (entry))
-
-enum paxos_kind { PAXOS_KIND_TRIM = 1, PAXOS_KIND_INSTALLED };
-enum { PAXOS_PHASE_RUNNING = 1 };
-
-struct paxos_request {
-	struct list_head list;
-	u8 kind;
-	u64 through;
-	u32 timeout_ms;
-	int error;
-	bool abandoned;
-	void (*done)(struct paxos_request *request);
-};
-
-struct paxos_group;
-#include "../../../kmod/engine/retain.h"
-
-struct paxos_group {
-	spinlock_t lock;	/* protects @published */
-	struct {
-		struct paxos_view view;
-	} published;
-	struct paxos_journal *journal;
-	struct paxos_log *log;
-	struct paxos_retain retain;
-	struct list_head queue;
-	u64 now_us;
-	u32 heartbeat_ms, election_ms;
-	u8 phase;
-	bool viewed, failed, exclusive;
-	struct {
-		bool never;
-	} leadership;
-	/* Returned by the fakes below. */
-	struct {
-		const struct paxos_super_claim *lowest;
-	} claims;
-	struct {
-		u64 checkpoint;
-	} diskwork;
-	struct {
-		u64 trim, skip;
-	} link;
-};
-
-static int paxos_queue_add(struct list_head *queue, struct list_head *requests)
-{
-	queue->next = requests->next;
-	return 0;
-}
-
-static void paxos_engine_wake(struct paxos_group *group)
-{
-}
-
-static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *request)
-{
-	request->abandoned = true;
-}
-
-#define paxos_claims_lowest(claims)		((claims)->lowest)
-#define paxos_diskwork_checkpoint(diskwork)	((diskwork)->checkpoint)
-#define paxos_link_trim_point(group)		((group)->link.trim)
-#define paxos_link_skip_point(group)		((group)->link.skip)
 #define paxos_others_commit(view)		((view)->peer[B].commit)
 
 /* A test can pretend that this many eighths of the space for values are used. */
@@ -420,6 +352,7 @@ static void the_copies_outnumber_the_tolerated_failures(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(durable); i++) {
 		view->peer[B + i] = view->peer[B];
 		view->peer[B + i].durable = durable[i];
+		view->peer[B + i].heard = true;
 	}
 	for (i = 0; i < ARRAY_SIZE(shapes); i++) {
 		view->voters = shapes[i].voters;
@@ -429,6 +362,30 @@ static void the_copies_outnumber_the_tolerated_failures(struct kunit *test)
 		view->trim = 2000;
 		KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 2000 - shapes[i].bound);
 	}
+}
+
+static void a_live_server_counts_only_for_what_it_has_written(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 1000);
+
+	eighths_used = 6;
+	group->published.view.peer[C].can_vote = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
+	group->published.view.peer[B].member = false;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
+}
+
+static void a_voter_of_unknown_role_is_not_a_copy(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 1500);
+	struct paxos_view *view = &group->published.view;
+
+	eighths_used = 6;
+	view->voters = 4;
+	view->peer[view->peers++] = view->peer[B];
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	view->peer[3].heard = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
 }
 
 static void a_raw_log_keeps_its_second_copy_too(struct kunit *test)
@@ -507,6 +464,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_second_copy_is_given_up_late_and_in_small_steps),
 	KUNIT_CASE(a_setting_keeps_the_second_copy_in_a_full_journal),
 	KUNIT_CASE(the_copies_outnumber_the_tolerated_failures),
+	KUNIT_CASE(a_live_server_counts_only_for_what_it_has_written),
+	KUNIT_CASE(a_voter_of_unknown_role_is_not_a_copy),
 	KUNIT_CASE(a_raw_log_keeps_its_second_copy_too),
 	KUNIT_CASE(a_trim_for_space_ends_at_a_kept_table_near_the_middle),
 	KUNIT_CASE(a_half_full_tie_breaker_asks_for_a_save),
