@@ -366,7 +366,7 @@ definitions:
         doc: heard from within an election timeout
       -
         name: catch-up
-        doc: reachable, but more than a window of slots behind
+        doc: reachable, but more than an election timeout behind
       -
         name: unreachable
         doc: not heard from recently, or its address is unknown

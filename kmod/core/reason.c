@@ -231,15 +231,18 @@ static u16 explain_no_quorum(const struct paxos_replica *r, struct paxos_view *v
 static u16 explain_group_full(const struct paxos_replica *r, struct paxos_view *v)
 {
 	unsigned int i;
-	u32 full = 0;
+	u32 full = 0, tie_breakers = 0;
 
 	if (!r->space.group_full)
 		return 0;
-	for (i = 0; i < v->peers; i++)
-		if (v->peer[i].voter && v->peer[i].full)
-			full |= paxos_bit(i);
+	for (i = 0; i < v->peers; i++) {
+		full |= v->peer[i].voter && v->peer[i].full ? paxos_bit(i) : 0;
+		tie_breakers |= v->peer[i].never_leads ? paxos_bit(i) : 0;
+	}
 	append(v, "no majority has journal space for new values");
-	append_nodes(v, ": trim on each of ", full);
+	append_nodes(v, ": trim on each of ", full & ~tie_breakers);
+	/* A tie-breaker may be full because it holds a necessary copy. */
+	append_nodes(v, "; see the status on each of ", full & tie_breakers);
 	return PAXOS_REASON_GROUP_FULL;
 }
 

@@ -404,6 +404,8 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	r->tick_us = r->now_us + paxos_heartbeat_us(r) / 4;
 	if (r->failed)
 		return;
+	paxos_health_tick(r);
+	paxos_route_tick(r);
 	paxos_hello_tick(r, fx);
 	paxos_survey_tick(r);
 	paxos_latency_tick(r);

@@ -50,8 +50,7 @@ static u8 peer_health(const struct paxos_replica *r, unsigned int i)
 		return PAXOS_HEALTH_UNREACHABLE;
 	if (peer_lost_state(r, i))
 		return PAXOS_HEALTH_FORGOTTEN;
-	/* Followers rarely exchange commit indices, so @peer->commit alone cannot show a lag. */
-	if (paxos_health_lags(r, i))
+	if (paxos_health_lag(r, i))
 		return PAXOS_HEALTH_CATCH_UP;
 	return PAXOS_HEALTH_OK;
 }

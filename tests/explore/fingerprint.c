@@ -125,7 +125,6 @@ static void reduce_peer(struct paxos_peer *peer)
 	CLEAR(peer->commit);
 	CLEAR(peer->stream_slot);
 	CLEAR(peer->loss);
-	CLEAR(peer->caught_up_us);
 	CLEAR(peer->unanswered_us);
 	CLEAR(peer->acked_us);
 	CLEAR(peer->idle_us);

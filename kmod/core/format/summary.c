@@ -29,6 +29,8 @@
 #define FOUNDER_SHIFT	16
 #define BAD_FAULT_SHIFT	24
 #define BAD_TO_SHIFT	32
+#define RTT_SHIFT	48	/* 16 bits, in units of RTT_UNIT_US */
+#define RTT_UNIT_US	128u
 
 /* Two link qualities of 28 bits share @incarnation with the link count, which has the low 8. */
 #define LINK_SHIFT	8
@@ -41,6 +43,11 @@
 #define STOPPING	0x20000000000ull
 #define MODE_SHIFT	42	/* two bits */
 #define LEARN_SHIFT	44	/* two bits */
+
+static u64 encode_rtt(u32 us)
+{
+	return port_min((us + RTT_UNIT_US - 1) / RTT_UNIT_US, 0xffffu);
+}
 
 static u64 encode_quality(struct paxos_link_quality quality)
 {
@@ -66,7 +73,8 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 			   (u64)summary->mode << MODE_SHIFT | (u64)summary->learn << LEARN_SHIFT,
 		.promised = summary->impairment | summary->founder_format << FOUNDER_SHIFT |
 			    (u64)summary->bad_link.fault << BAD_FAULT_SHIFT |
-			    (u64)summary->bad_link.to << BAD_TO_SHIFT,
+			    (u64)summary->bad_link.to << BAD_TO_SHIFT |
+			    encode_rtt(summary->leader_rtt_us) << RTT_SHIFT,
 		.written = (summary->one_way ? ONE_WAY : 0) | (summary->quorum ? QUORUM : 0) |
 			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
 			   (summary->surveys ? SURVEYS : 0) | (summary->stalled ? STALLED : 0) |
@@ -122,6 +130,7 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.reach = decode_quality(item.watermark.incarnation >> REACH_SHIFT),
 			.bad_link.fault = item.watermark.promised >> BAD_FAULT_SHIFT,
 			.bad_link.to = item.watermark.promised >> BAD_TO_SHIFT,
+			.leader_rtt_us = (item.watermark.promised >> RTT_SHIFT) * RTT_UNIT_US,
 		};
 		memcpy(summary->seed, item.watermark.disk, sizeof(summary->seed));
 		return;

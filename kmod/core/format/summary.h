@@ -52,6 +52,7 @@ struct paxos_summary {
 	bool reports;			/* it sends and accepts REPORT */
 	bool feeds;			/* it honors @source */
 	u16 source;			/* id of the follower that sends it the log; 0: none does */
+	u32 leader_rtt_us;		/* its round trip to the leader; 0: unknown */
 	u8 quiet;			/* enum paxos_quiet_level, towards the receiver */
 	u32 heard;			/* from the leader: see paxos_quiet_heard() */
 	bool seeded;			/* @seed is known */

@@ -31,16 +31,16 @@ static bool is_shortcut(const struct paxos_replica *r, unsigned int relay, unsig
 
 /*
  * If all links of this node are bad, a relay would only add to their load.  But any link is better
- * than one that delivers nothing, and the survey's results may be several seconds old.
+ * than one that delivers nothing, and the survey's results may be several seconds old.  A long
+ * route is also tried after a short one was no help.
  */
 static bool may_relay(const struct paxos_replica *r, unsigned int i, unsigned int leader)
 {
 	bool blocked = r->detour.starved ||
 		       paxos_survey_link(r, leader).fault == PAXOS_LINK_SIZE_LIMIT;
 
-	return i != r->self && i != leader && r->voters & paxos_bit(i) &&
-	       r->peer[i].leader_ballot == r->leader_ballot && paxos_health_can_vote(r, i) &&
-	       !r->peer[i].summary.stopping &&
+	return paxos_route_suits(r, i, blocked || r->detour.backoff) &&
+	       r->peer[i].leader_ballot == r->leader_ballot &&
 	       (blocked || !paxos_survey_link(r, i).fault || is_shortcut(r, i, leader));
 }
 

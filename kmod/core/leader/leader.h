@@ -190,6 +190,14 @@ struct paxos_survey {
 	struct paxos_bad_link bad_link;
 };
 
+/* This node's round trip to the leader. */
+struct paxos_distance {
+	u64 ballot;			/* of that leader */
+	u32 rtt_us;			/* the lowest in this period and the last; 0: unknown */
+	u32 recent_us;			/* the lowest in this period */
+	u64 since_us;			/* when this period began */
+};
+
 /* A follower's choice between its link to the leader and a relay. */
 struct paxos_detour {
 	u64 ballot;			/* of the leader that the other fields apply to */
@@ -212,7 +220,6 @@ struct paxos_source {
 	u32 shunned;			/* the followers that recently lagged or did not answer */
 	u64 shunned_us;			/* when the last of them was added */
 	u64 lag, lag_us;		/* the slots that this node lacked, and when */
-	u64 expected, expected_us;	/* the leader's commit index, and when it was noted */
 	u64 leader_us;			/* the last tick with a link to a leader */
 	u64 ballot, ballot_us;		/* that leader's ballot, and the first such tick with it */
 };
@@ -285,6 +292,10 @@ void paxos_on_survey_ack(struct paxos_replica *r, const struct paxos_message *m,
 void paxos_survey_tick(struct paxos_replica *r);
 void paxos_survey_report(const struct paxos_replica *r, int to, struct paxos_summary *summary);
 void paxos_survey_view(const struct paxos_replica *r, struct paxos_view *v);
+
+/* route.c */
+void paxos_route_tick(struct paxos_replica *r);
+bool paxos_route_suits(const struct paxos_replica *r, unsigned int via, bool any_length);
 
 /* detour.c */
 bool paxos_detour_overdue(struct paxos_replica *r, unsigned int hop);

@@ -36,9 +36,8 @@ static bool may_feed(const struct paxos_replica *r, int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
 
-	return i != paxos_leader(r) && !(r->source.shunned & paxos_bit(i)) &&
-	       peer->summary.feeds && r->paths.link[i].acknowledges &&
-	       paxos_health_can_vote(r, i) && !paxos_never_leads(r, i) && !peer->summary.stopping &&
+	return paxos_route_suits(r, i, false) && !(r->source.shunned & paxos_bit(i)) &&
+	       peer->summary.feeds && r->paths.link[i].acknowledges && !paxos_never_leads(r, i) &&
 	       (peer->leader_ballot == r->leader_ballot || !has_passed(r, r->source.ballot_us, 1));
 }
 
@@ -63,31 +62,15 @@ static int pick_follower(const struct paxos_replica *r)
 }
 
 /*
- * Does member @source lack over a window of the slots that were chosen an election timeout ago?
- * Its reports and the leader's are too far apart in time to compare the newest ones.
- */
-static bool source_lags(struct paxos_replica *r, unsigned int source)
-{
-	struct paxos_source *s = &r->source;
-	u64 expected = s->expected;
-
-	if (!has_passed(r, s->expected_us, 1))
-		return false;
-	s->expected = r->learner.heard_commit;
-	s->expected_us = r->now_us;
-	return r->peer[source].commit + PAXOS_WINDOW < expected;
-}
-
-/*
  * Avoid a source that lags, or leaves requests or slots overdue.  If it merely sends too slowly,
  * try the next follower, but not the leader, whose link the voters need.
  */
 static void judge_source(struct paxos_replica *r, unsigned int source)
 {
-	u64 lag = r->learner.heard_commit - port_min(r->learner.heard_commit, r->commit);
+	u64 lag = paxos_health_lag(r, r->self);
 	struct paxos_source *s = &r->source;
 
-	if (source_lags(r, source) ||
+	if (paxos_health_lag(r, source) ||
 	    (paxos_detour_overdue(r, source) && !paxos_paths_receiving(&r->paths, source))) {
 		s->shunned |= paxos_bit(source);
 		s->shunned_us = r->now_us;
@@ -95,7 +78,7 @@ static void judge_source(struct paxos_replica *r, unsigned int source)
 	}
 	if (!has_passed(r, s->lag_us, LAG_TIMEOUTS))
 		return;
-	s->turn += s->lag > PAXOS_WINDOW && lag > s->lag;
+	s->turn += s->lag && lag > s->lag;
 	s->lag = lag;
 	s->lag_us = r->now_us;
 }

@@ -66,6 +66,9 @@ static void ration_ballots(struct paxos_replica *r, const struct paxos_effects *
 	for (i = 0; i < fx->chosens; i++)
 		if (fx->chosen[i].type == PAXOS_ENTRY_VALUE)
 			s->pause_ms = 0;
+	/* Once values are chosen on fast disks, a hung leader gets only the usual time again. */
+	if (s->ballot_us && !s->pause_ms && paxos_latency_of_quorum(r) < PAXOS_HUNG_MIN_US / 4)
+		s->ballot_us = 0;
 }
 
 /* For how much longer this node begins no ballot, and grants no pre-vote. */

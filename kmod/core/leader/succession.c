@@ -58,11 +58,10 @@ unsigned int paxos_succession_rank(const struct paxos_replica *r)
 
 /* ---- choosing a successor ---- */
 
-/* The minimum for any successor: it can vote, reaches a quorum and does not lag too far. */
+/* The minimum for any successor: it can vote, and reaches a quorum. */
 static bool is_eligible(const struct paxos_replica *r, unsigned int i)
 {
-	return is_able_peer(r, i) && r->peer[i].summary.quorum &&
-	       r->peer[i].commit + PAXOS_AHEAD >= r->commit;
+	return is_able_peer(r, i) && r->peer[i].summary.quorum;
 }
 
 /* Would the group be no worse off if @i led?  A move that is optional requires this. */
@@ -92,15 +91,16 @@ static bool suits_cause(const struct paxos_replica *r, unsigned int i, enum paxo
 }
 
 /*
- * A score for @i as successor: 2 if it has acknowledged recently, plus 1 if it reaches a majority
- * that does not need this node.
+ * A score for @i as successor: 4 if it has acknowledged recently, 2 if it has little to fetch
+ * before it can take over, and 1 if it reaches a majority that does not need this node.
  */
 static unsigned int readiness(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
 	bool recent = r->drained_us < peer->acked_us + 2 * paxos_heartbeat_us(r) + peer->rtt_us;
 
-	return 2 * recent + (peer->summary.links >= r->newest.majority);
+	return 4 * recent + 2 * (peer->commit + PAXOS_AHEAD >= r->commit) +
+	       (peer->summary.links >= r->newest.majority);
 }
 
 static bool is_better(const struct paxos_replica *r, unsigned int a, unsigned int b)

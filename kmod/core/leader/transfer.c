@@ -28,7 +28,7 @@ static u8 check_target(const struct paxos_replica *r, u16 node)
 		return PAXOS_WHY_NEVER_LEADS;
 	peer = &r->peer[at];
 	if (at != r->self && (peer->forgotten || r->crosscheck.dissenters & paxos_bit(at) ||
-			      peer->commit + PAXOS_WINDOW < r->commit))
+			      paxos_health_lag(r, at)))
 		return PAXOS_WHY_BEHIND;
 	return PAXOS_WHY_NONE;
 }

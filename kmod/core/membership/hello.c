@@ -142,6 +142,7 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 		.learn = r->settings.learn,
 		.feeds = !r->settings.unacknowledged,
 		.source = r->source.node,
+		.leader_rtt_us = to >= 0 ? r->distance.rtt_us : 0,
 		.quiet = to >= 0 ? r->peer[to].quiet : PAXOS_QUIET_NONE,
 		.heard = paxos_quiet_heard(r),
 		.quorum = paxos_health_quorum(r),

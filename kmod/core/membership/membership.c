@@ -200,10 +200,6 @@ static u8 check_promote(const struct paxos_replica *r, u16 node)
 		return PAXOS_WHY_IS_VOTER;
 	if (!paxos_health_works(r, at) || !r->member[at].known || r->peer[at].refused)
 		return PAXOS_WHY_BEHIND;
-	/* A learner with a source sends no ACCEPTED, so its last commit index may be old. */
-	if (at != r->self && !r->peer[at].summary.source &&
-	    r->peer[at].commit + PAXOS_WINDOW < r->commit)
-		return PAXOS_WHY_BEHIND;
 	return PAXOS_WHY_NONE;
 }
 

@@ -122,8 +122,6 @@ void paxos_quiet_tick(struct paxos_replica *r, u32 checksum)
 		} else if (peer->quiet == PAXOS_QUIET_AGREED) {
 			peer->vouched_us = port_max(peer->vouched_us,
 						    r->peer[leader].order.arrived_us);
-			/* Its silence repeats its last report. */
-			paxos_peer_on_commit_report(r, i, peer->commit);
 		} else {
 			peer->quiet = PAXOS_QUIET_OFFERED;
 		}

@@ -6,8 +6,8 @@
  * hear this node.  Each node reports these conditions in its HELLOs.  Safety depends on none of
  * this.
  *
- * This file owns the replica's @health, which each tick updates, and the peers' one_way fields,
- * which each HELLO updates.  The other functions are queries.
+ * This file owns the replica's @health and @pace, which ticks update, and the peers' one_way
+ * fields, which each HELLO updates.  The other functions are queries.
  */
 #include "state.h"
 
@@ -66,24 +66,50 @@ bool paxos_health_quorum(const struct paxos_replica *r)
 	return paxos_is_window_majority(r, in_contact);
 }
 
-/* Has @member been more than a window behind for an election timeout? */
-bool paxos_health_lags(const struct paxos_replica *r, unsigned int member)
+static u64 highest_commit(const struct paxos_replica *r)
 {
-	const struct paxos_peer *peer = &r->peer[member];
-
-	return peer->commit + PAXOS_WINDOW < r->commit &&
-	       (!peer->caught_up_us || r->now_us - peer->caught_up_us > paxos_election_us(r));
-}
-
-/* Is this node too far behind to vote?  The slot ring holds only PAXOS_AHEAD undelivered slots. */
-static bool is_too_far_behind(const struct paxos_replica *r)
-{
+	u64 commit = r->commit;
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (paxos_in_contact(r, i) && r->peer[i].commit >= r->delivered + PAXOS_AHEAD)
-			return true;
-	return false;
+		if (r->peer[i].commit > commit && paxos_in_contact(r, i))
+			commit = r->peer[i].commit;
+	return commit;
+}
+
+/* After a start, a pause or a partition, this node cannot tell which slots are recent. */
+static bool knows_pace(const struct paxos_replica *r)
+{
+	return r->pace.next_us && r->now_us < r->pace.next_us + paxos_election_us(r);
+}
+
+void paxos_health_tick(struct paxos_replica *r)
+{
+	struct paxos_pace *pace = &r->pace;
+	unsigned int i;
+	u64 commit;
+
+	if (r->now_us < pace->next_us)
+		return;
+	commit = highest_commit(r);
+	for (i = 0; i < PAXOS_PACE_STEPS; i++)
+		pace->commit[i] = knows_pace(r) ? pace->commit[i + 1] : commit;
+	pace->commit[i] = commit;
+	pace->next_us = paxos_health_quorum(r) ?
+			r->now_us + paxos_election_us(r) / PAXOS_PACE_STEPS : 0;
+}
+
+/*
+ * The one test of "caught up": returns 0 if @member has the slots that were chosen an election
+ * timeout ago, and otherwise how many it lacks.  The result thus depends on neither the rate nor
+ * the distance.  One window is not counted, because a node can vote that far ahead of its log.
+ */
+u64 paxos_health_lag(const struct paxos_replica *r, unsigned int member)
+{
+	u64 has = member == r->self ? r->delivered : r->peer[member].commit;
+	u64 due = knows_pace(r) ? r->pace.commit[0] : highest_commit(r);
+
+	return due - port_min(due, has + PAXOS_WINDOW);
 }
 
 /* Could member @i vote now, at least on a membership change, which needs little journal space? */
@@ -95,9 +121,9 @@ bool paxos_health_works(const struct paxos_replica *r, unsigned int i)
 	if (impairment && impairment != PAXOS_REASON_JOURNAL_FULL)
 		return false;
 	if (i == r->self)
-		return !paxos_removed(r) && !is_too_far_behind(r);
+		return !paxos_removed(r) && !paxos_health_lag(r, i);
 	return paxos_linked(r, i) && !peer->fresh && !peer->forgotten &&
-	       !(r->crosscheck.dissenters & paxos_bit(i)) && !paxos_health_lags(r, i);
+	       !(r->crosscheck.dissenters & paxos_bit(i)) && !paxos_health_lag(r, i);
 }
 
 /* Could member @i vote on a new value now? */

@@ -63,11 +63,7 @@ void paxos_schedule_hellos(struct paxos_replica *r)
 /* @from reports that the log is chosen through @commit. */
 void paxos_peer_on_commit_report(struct paxos_replica *r, u8 from, u64 commit)
 {
-	struct paxos_peer *peer = &r->peer[from];
-
-	peer->commit = port_max(peer->commit, commit);
-	if (commit && commit + PAXOS_WINDOW >= r->commit)
-		peer->caught_up_us = r->now_us;
+	r->peer[from].commit = port_max(r->peer[from].commit, commit);
 }
 
 /* The newest log format that @member supports.  A module with only format 1 reports 0. */

@@ -66,7 +66,6 @@ struct paxos_peer {
 
 	/* state/peers.c.  @commit and @trim only grow within a session. */
 	u64 commit;			/* the highest commit index that it has reported */
-	u64 caught_up_us;		/* when it was last at most a window behind; 0: never */
 	u64 trim;			/* the highest trim point that it has reported */
 	bool full;			/* it has little space for new values */
 	u16 used;			/* of its journal, in thousandths */
@@ -138,6 +137,14 @@ struct paxos_peer {
 	u64 refused_us;
 };
 
+#define PAXOS_PACE_STEPS	4u
+
+/* The group's commit index at equal steps through the last election timeout (health.c). */
+struct paxos_pace {
+	u64 commit[PAXOS_PACE_STEPS + 1];	/* the oldest first */
+	u64 next_us;			/* the next sample is due; 0: the samples are void */
+};
+
 struct paxos_replica {
 	struct paxos_settings settings;
 
@@ -195,6 +202,7 @@ struct paxos_replica {
 
 	/* Owned by state/. */
 	struct paxos_journal_state journal;
+	struct paxos_pace pace;
 
 	/* Owned by consensus/. */
 	struct paxos_acceptor acceptor;
@@ -216,6 +224,7 @@ struct paxos_replica {
 	struct paxos_succession succession;
 	struct paxos_latency latency;
 	struct paxos_survey survey;
+	struct paxos_distance distance;
 	struct paxos_detour detour;
 	struct paxos_source source;
 	struct paxos_basic basic;
@@ -550,7 +559,8 @@ bool paxos_refuses_values(const struct paxos_replica *r, const struct paxos_effe
 u16 paxos_health_impairment(const struct paxos_replica *r);
 void paxos_health_on_report(struct paxos_replica *r, u8 from);
 bool paxos_health_quorum(const struct paxos_replica *r);
-bool paxos_health_lags(const struct paxos_replica *r, unsigned int member);
+void paxos_health_tick(struct paxos_replica *r);
+u64 paxos_health_lag(const struct paxos_replica *r, unsigned int member);
 bool paxos_health_works(const struct paxos_replica *r, unsigned int i);
 bool paxos_health_can_vote(const struct paxos_replica *r, unsigned int i);
 u8 paxos_health_links(const struct paxos_replica *r);

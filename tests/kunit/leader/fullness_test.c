@@ -55,6 +55,9 @@ static void without_a_majority_nothing_is_proposed(struct kunit *test)
 	paxos_replica_view(lab->node[A].replica, &view);
 	KUNIT_EXPECT_STREQ(test, view.reason,
 			   "no majority has journal space for new values: trim on each of 2, 3");
+	lab->node[A].replica->peer[C].summary.never_leads = true;
+	KUNIT_EXPECT_STREQ(test, strchr(lab_view(lab, A)->reason, ':'),
+			   ": trim on each of 2; see the status on each of 3");
 	fill(lab, C, false, false);
 	KUNIT_EXPECT_EQ(test, outcome_of(lab, A, "a"), PAXOS_OUTCOME_CHOSEN);
 	KUNIT_EXPECT_EQ(test, outcome_of(lab, B, "b"), PAXOS_OUTCOME_CHOSEN);

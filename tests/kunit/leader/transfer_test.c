@@ -83,11 +83,10 @@ static void only_a_voter_that_has_caught_up_is_taken(struct kunit *test)
 	lab_elect(lab, A);
 	transfer(lab, A, D);
 	KUNIT_EXPECT_EQ(test, lab->node[A].answer[0].why, PAXOS_WHY_NOT_MEMBER);
-	a->commit += PAXOS_WINDOW + 1;
-	a->delivered = a->commit;
+	a->pace.next_us = lab->now_us + 1;
+	a->pace.commit[0] = a->commit + PAXOS_WINDOW + 1;
 	transfer(lab, A, B);
-	a->commit -= PAXOS_WINDOW + 1;
-	a->delivered = a->commit;
+	a->pace.commit[0] = 0;
 	KUNIT_EXPECT_EQ(test, lab->node[A].answer[1].why, PAXOS_WHY_BEHIND);
 	a->peer[B].forgotten = true;
 	transfer(lab, A, B);

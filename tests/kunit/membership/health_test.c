@@ -25,6 +25,68 @@ static void expect_degraded(struct lab *lab, u16 reason_of_c)
 	KUNIT_EXPECT_EQ(lab->test, view->peer[C].reason_code, reason_of_c);
 }
 
+/* B hears of 1,000 new slots every 100 ms.  C's reports are @late_ms old. */
+static bool counts_when_late(struct lab *lab, u32 late_ms)
+{
+	struct paxos_replica *b = lab->node[B].replica;
+	u32 ms;
+
+	for (ms = 0; ms < 4 * b->settings.election_ms; ms += 100) {
+		b->peer[A].commit += 1000;
+		b->peer[C].commit = port_max(b->peer[A].commit, 10ull * late_ms) - 10 * late_ms;
+		lab_live(lab, 100);
+	}
+	return lab_view(lab, B)->peer[C].can_vote;
+}
+
+static void a_lag_is_judged_by_time(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+	u32 election_ms = lab->node[B].replica->settings.election_ms;
+
+	KUNIT_EXPECT_TRUE(test, counts_when_late(lab, election_ms / 2));
+	KUNIT_EXPECT_FALSE(test, counts_when_late(lab, 2 * election_ms));
+}
+
+static void a_returning_voter_knows_at_once_that_it_lags(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab->cut[A] = paxos_bit(C);
+	lab->cut[B] = paxos_bit(C);
+	lab_live(lab, 2000);
+	say_heartbeat(lab, A, C, lab->node[A].replica->ballot, 5000);
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, C)->can_vote);
+	lab_tick(lab, C, 100);
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, C)->can_vote);
+}
+
+/* C is down, and a change leaves only A.  Until it takes effect, the old voters need B. */
+static void both_configurations_limit_the_tolerance(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+	struct paxos_replica *b = lab->node[B].replica;
+
+	lab_power_cut(lab, C);
+	lab_live(lab, 1500);
+	b->newest.voters = paxos_bit(A);
+	b->newest.majority = 1;
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, B)->safe_to_stop);
+	b->table.newest.slot = b->delivered + 1;
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, B)->safe_to_stop);
+}
+
+static void a_forgotten_voter_has_no_durable_slots(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_propose(lab, A, "x", 1);
+	lab_live(lab, 1500);
+	KUNIT_EXPECT_GT(test, lab_view(lab, B)->peer[C].durable, 0);
+	lab->node[B].replica->peer[C].forgotten = true;
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->peer[C].durable, 0);
+}
+
 static void a_stopped_voter_does_not_count(struct kunit *test)
 {
 	struct lab *lab = healthy(test);
@@ -244,6 +306,10 @@ static void a_tie_breaker_relays(struct kunit *test)
 }
 
 static struct kunit_case cases[] = {
+	KUNIT_CASE(a_lag_is_judged_by_time),
+	KUNIT_CASE(a_returning_voter_knows_at_once_that_it_lags),
+	KUNIT_CASE(both_configurations_limit_the_tolerance),
+	KUNIT_CASE(a_forgotten_voter_has_no_durable_slots),
 	KUNIT_CASE(a_stopped_voter_does_not_count),
 	KUNIT_CASE(a_change_does_not_count_a_voter_that_has_just_failed),
 	KUNIT_CASE(a_voter_with_a_hung_disk_does_not_count),

@@ -217,14 +217,42 @@ static void a_source_that_is_too_slow_is_replaced(struct kunit *test)
 	struct paxos_replica *d = replica(lab, D);
 	u32 ms;
 
-	for (ms = 0; ms < 11 * timeout_ms(lab) && d->source.node == lab->node[B].id; ms += 50) {
+	for (ms = 0; ms < 13 * timeout_ms(lab) && d->source.node == lab->node[B].id; ms += 50) {
 		d->learner.heard_commit += 10;
 		peer_of(lab, D, B)->commit += 10;
+		peer_of(lab, D, C)->commit += 10;
 		d->moved_us = lab->now_us;
 		pass(lab, 50);
 	}
 	KUNIT_EXPECT_GE(test, ms, 5 * timeout_ms(lab));
 	KUNIT_EXPECT_EQ(test, d->source.node, lab->node[C].id);
+}
+
+static void set_leader_rtt(struct lab *lab, u8 node, u32 us)
+{
+	struct paxos_replica *r = replica(lab, node);
+
+	paxos_paths_open(&r->paths, paxos_leader(r))->control.rtt.latest_us = us;
+}
+
+static void a_distant_follower_feeds_only_distant_learners(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	set_leader_rtt(lab, B, 80000);
+	set_leader_rtt(lab, C, 1000);
+	set_leader_rtt(lab, D, 1000);
+	set_leader_rtt(lab, F, 80000);
+	pass(lab, 3 * timeout_ms(lab));
+	propose(lab, "ends the quiet");
+	pass(lab, timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[C].id);
+	KUNIT_EXPECT_EQ(test, replica(lab, F)->source.node, lab->node[B].id);
+	set_leader_rtt(lab, C, 80000);
+	pass(lab, 3 * timeout_ms(lab));
+	propose(lab, "ends the quiet");
+	pass(lab, timeout_ms(lab));
+	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[B].id);
 }
 
 static void a_tie_breaker_is_not_a_source(struct kunit *test)
@@ -351,6 +379,7 @@ static struct kunit_case source_cases[] = {
 	KUNIT_CASE(a_silent_source_is_replaced_by_a_follower),
 	KUNIT_CASE(a_learner_that_reaches_no_follower_uses_the_leader),
 	KUNIT_CASE(a_source_that_is_too_slow_is_replaced),
+	KUNIT_CASE(a_distant_follower_feeds_only_distant_learners),
 	KUNIT_CASE(a_tie_breaker_is_not_a_source),
 	KUNIT_CASE(older_voters_are_not_relied_on),
 	KUNIT_CASE(a_new_leader_passes_its_learners_on),
