@@ -22,6 +22,7 @@ KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../ku
 	 $(addprefix tests/kunit/,fixture script archive user/main)
 SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/disk/,survey merge rescue) \
 	   userspace/paxosctl/inspect/reader
+SHAPES := $(addprefix tests/sim/shapes/,retain run)
 DRIVER := tests/sim/machine/driver $(MACHINE)
 MACHINE_SIM := $(addprefix tests/sim/machine/,application run) $(DRIVER)
 LOCK := kmod/lock/entry kmod/lock/machine
@@ -33,14 +34,15 @@ LOCK_SIZES := -DLOCK_REQUESTS=8
 plain = $(1:%=build/plain/%.o)
 sanitized = $(1:%=build/sanitized/%.o)
 
-all: sim sim-san unit flips/flips steady sim-salvage sim-machine sim-locks unit-locks
+all: sim sim-san unit flips/flips steady sim-salvage sim-shapes sim-machine sim-locks unit-locks
 
 sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA))
 steady: $(call plain,tests/sim/load/steady $(PORT) $(REPLICA))
 sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(DRIVER) $(LOCK_SIM))
 sim-salvage: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(SALVAGE))
 sim-machine: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(MACHINE_SIM))
-sim steady sim-salvage sim-machine sim-locks:
+sim-shapes: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(SHAPES))
+sim steady sim-salvage sim-shapes sim-machine sim-locks:
 	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS)
 
 sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(REPLICA))
@@ -77,6 +79,10 @@ unchanged = $(filter-out %/$(CHANGED:.c=.o),$(filter %.o %.a,$^))
 mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM) $(DRIVER)) build/sim.o build/core.a
 	$(CC) -w -s $(LOCK_SIZES) -o $(MUTANT) $(TREE)/$(CHANGED) $(unchanged) $(LDLIBS)
 
+mutant-sim-shapes: sim-shapes $(call plain,tests/sim/shapes/run) build/sim.o build/core.a
+	$(CC) -w -s -Ibuild/include -o $(MUTANT) $(TREE)/tests/sim/shapes/retain.c \
+		$(addprefix $(TREE)/,$(filter kmod/core/%,$(CHANGED))) $(unchanged) $(LDLIBS)
+
 mutant-unit-locks: unit-locks $(call sanitized,$(LOCK_UNIT))
 	$(CC) -w -c -o $(MUTANT).o $(TREE)/$(CHANGED)
 	$(CC) $(sanitize) -o $(MUTANT) $(MUTANT).o $(unchanged) $(LDLIBS)
@@ -88,6 +94,12 @@ $(call plain,$(LOCK_SIM)): FLAGS += $(LOCK_SIZES)
 $(call plain,$(SALVAGE)): FLAGS += -D_GNU_SOURCE -I../../include -I../../include/uapi \
 	$(shell pkg-config --cflags libnl-genl-3.0)
 $(call sanitized,$(SIM) $(SEAL)): DEFINES := -I../kunit/user -DSIM_SANITIZED
+
+$(call plain,tests/sim/shapes/retain): FLAGS += -Ibuild/include
+$(call plain,tests/sim/shapes/retain): | build/include/linux/ktime.h
+
+build/include/linux/ktime.h:
+	@mkdir -p $(@D) && touch $@
 
 build/plain/%.o: ../../%.c
 	@mkdir -p $(@D)
@@ -117,11 +129,12 @@ check: all layers digest
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
 	./sim-salvage --seeds 1..10 --without harm,twin,slowness
+	./sim-shapes --seeds 1..20
 	./sim-machine --seeds 1..30
 
 # The ranges of seeds continue those of "check".
 lab:
-	+$(locked_make) sim sim-san sim-salvage sim-machine flips/flips
+	+$(locked_make) sim sim-san sim-salvage sim-shapes sim-machine flips/flips
 	flips/flips $(if $(LONG),10000,2000 2)
 	./sim-san --seeds 1556..$(if $(LONG),1740,1620)
 	./sim --seeds 101..600
@@ -129,6 +142,7 @@ lab:
 	./sim --seeds 2..4 --with bulk
 	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks
 	./sim-salvage --seeds 11..60 --without harm,twin,slowness
+	./sim-shapes --seeds 21..200
 	./sim-machine --seeds 31..$(if $(LONG),1000,400)
 
 layers: $(call plain,$(REPLICA))
@@ -170,7 +184,8 @@ mutants-apply:
 	../lab/run-mutants -n
 
 clean:
-	rm -rf build sim sim-san unit flips/flips steady sim-salvage sim-machine sim-locks unit-locks
+	rm -rf build sim sim-san unit flips/flips steady sim-salvage sim-shapes sim-machine sim-locks \
+		unit-locks
 
 .PHONY: all test check lab layers digest locks locks-day soak mutants mutants-apply \
-	mutant-sim-locks mutant-unit-locks clean
+	mutant-sim-locks mutant-sim-shapes mutant-unit-locks clean

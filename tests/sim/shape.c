@@ -66,18 +66,23 @@ void shape_node(struct node *node)
 		shape_set_never(node, !sim_below(sim, 3));
 }
 
-/* Place the sites, and make up to half of the initial voters tie-breakers. */
+/* Place the sites, and make up to all but one of the initial voters tie-breakers. */
 void shape_begin(struct sim *sim)
 {
 	const struct config *config = &sim->config;
-	u32 i;
+	u32 servers = (1u << config->voters) - 1, index, i;
 
 	for (i = 0; config->distance && i < SITES; i++) {
 		fault_did(FAULT_SITE);
 		sim->network.site_us[i] = sim_below(sim, 1000 * config->election_ms / SITE_DIVISOR);
 	}
-	for (i = 0; config->tie_breakers && i < config->voters / 2; i++)
-		shape_set_never(sim->node[sim_below(sim, config->voters)], true);
+	if (!config->tie_breakers || config->voters < 2)
+		return;
+	for (i = sim_between(sim, 1, config->voters - 1); i; i--) {
+		index = sim_one_of(sim, servers);
+		servers &= ~(1u << index);
+		shape_set_never(sim->node[index], true);
+	}
 }
 
 /* The delay that distance adds to a datagram. */

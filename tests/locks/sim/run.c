@@ -48,6 +48,8 @@ static void configure(struct sim *sim)
 	config->trim_us = 0;
 	config->echo_us = 0;
 	config->twin = 0;
+	config->tie_breakers = sim->seed % 5 == 2;
+	config->distance = sim->seed % 7 == 3;
 	config->lemmas = true;
 	config->exclusive = true;
 	config->outage = sim->seed % 32 == 0;

@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * sim-shapes: groups of every shape, with the default timeouts and automatic trims.  Without a
+ * fault, a group must be healthy and quick under any load.  It then loses as many voters as it
+ * tolerates, and its trims must leave enough copies of every value.
+ */
+#include "retain.h"
+
+#define POLL_US		25000u
+#define SITE_MAX_US	50000u		/* round trips take up to four times as long */
+#define LEARNERS_MAX	5u
+#define OUTAGE_VALUES	3500u
+#define SERVER_SLOTS	1000000u	/* retain; servers trim only for space */
+#define TIE_BREAKER_SLOTS 100u
+
+enum load { LOAD_IDLE, LOAD_PACED, LOAD_SATURATING, LOADS };
+
+static struct shapes_run {
+	enum load load;
+	bool refuse;			/* single-copy = refuse */
+	u32 tolerance;			/* without a fault */
+	u32 gave_up;			/* the tie-breakers that trimmed a necessary copy */
+	u64 trim_call[NODES_MAX];	/* each node's last trim; 0: none */
+} run;
+
+static u64 trims, copies_given_up;
+
+static void configure(struct sim *sim)
+{
+	struct config *config = &sim->config;
+	u32 voters = sim_between(sim, 1, PAXOS_VOTERS_MAX);
+
+	run = (struct shapes_run) { .load = sim_below(sim, LOADS) };
+	run.refuse = sim_below(sim, 2);
+	*config = (struct config) {
+		.members = voters, .voters = voters, .mode = PAXOS_MODE_MULTI,
+		.learn = config->learn, .datagram = config->datagram, .uneven = 1,
+		.heartbeat_ms = 100, .election_ms = 1000, .latency_us = 100, .value_max = 64,
+		.ring_size = PAXOS_RING_MIN, .give_up_us = SECOND_US, .distance = true,
+		/* The disks limit a saturating load, and thereby the cost of a seed. */
+		.write_us = run.load == LOAD_SATURATING ? 10000 : 500,
+	};
+	config->learners = sim_below(sim, LEARNERS_MAX + 1);
+	config->tie_breakers = sim_below(sim, 3);
+}
+
+static const struct paxos_view *view_of(const struct node *node)
+{
+	static struct paxos_view view;
+
+	paxos_replica_view(node->replica, &view);
+	return &view;
+}
+
+/* A server's trimmed slots are in its application's state, but a tie-breaker's are gone. */
+static u32 holders(struct sim *sim, u64 slot)
+{
+	const struct slot_model *model = model_slot(sim, slot);
+	u32 voters = history_newest(sim)->voters, mask = 0, i;
+
+	for (i = 0; i < model->votes; i++)
+		mask |= model->vote[i].key == model->chosen ? model->vote[i].durable : 0;
+	for_each_node(i, voters) {
+		mask |= (u32)(sim->node[i]->recorded >= slot) << i;
+		if (sim->node[i]->never_leads && run.trim_call[i] &&
+		    model_call_at(sim, run.trim_call[i])->slot >= slot)
+			mask &= ~(1u << i);
+	}
+	return mask & voters;
+}
+
+static void check_copies(struct node *node, u64 slot)
+{
+	u32 left = holders(node->sim, slot);
+
+	trims++;
+	if (port_popcount(left) > run.tolerance)
+		return;
+	if (run.refuse || node->disk.used < paxos_ring_capacity(&node->disk.ring) / 2)
+		sim_fail(node->sim, "copies: n%u trims slot %llu, which is then lost with the hosts 0x%x, although the tolerance is %u",
+			 node->id, (unsigned long long)slot, left, run.tolerance);
+	run.gave_up |= 1u << node->index;
+	copies_given_up++;
+}
+
+static struct retain_decision decide(struct node *node)
+{
+	return retain_decide(node, node->never_leads ? TIE_BREAKER_SLOTS : SERVER_SLOTS,
+			     run.refuse);
+}
+
+static void trim_if_due(struct node *node)
+{
+	u64 *call = &run.trim_call[node->index], slot;
+	struct sim *sim = node->sim;
+
+	if (!node_has_room(node, CALL_TRIM) ||
+	    (*call && model_call_at(sim, *call)->state == CALL_PENDING))
+		return;
+	/* The engine would wait until the node's own journal has the slot. */
+	slot = decide(node).trim;
+	slot = port_min(slot, view_of(node)->durable);
+	if (slot <= node->trimmed)
+		return;
+	*call = model_call(node, CALL_TRIM, 0);
+	model_call_at(sim, *call)->slot = slot;
+	if (node->never_leads)
+		check_copies(node, slot);
+	node_take_call(node, *call);
+}
+
+static void step(struct sim *sim)
+{
+	struct happening happening;
+
+	if (queue_pop(&sim->queue, &happening))
+		sim_happen(sim, &happening);
+}
+
+/* Run for POLL_US, in which @client proposes up to @values values, with two windows in flight. */
+static void pass(struct node *client, u32 values)
+{
+	struct sim *sim = client->sim;
+	u64 until_us = sim->now_us + POLL_US;
+	u32 i;
+
+	for (; sim->now_us < until_us; step(sim))
+		for (; values && sim->model.pending < 2 * PAXOS_WINDOW &&
+		       node_has_room(client, CALL_VALUE); values--)
+			workload_one(sim, client->index, 0);
+	for (i = 0; i < sim->nodes; i++)
+		trim_if_due(sim->node[i]);
+}
+
+static void expect_healthy(const struct node *node)
+{
+	const struct paxos_view *view = view_of(node);
+	u32 i;
+
+	for (i = 0; i < view->peers; i++)
+		if (view->peer[i].health != PAXOS_HEALTH_OK ||
+		    view->peer[i].can_vote != view->peer[i].voter)
+			sim_fail(node->sim, "health: without a fault, n%u does not count on n%u",
+				 node->id, view->peer[i].node);
+	if (view->state != PAXOS_STATE_OK || view->tolerance != run.tolerance)
+		sim_fail(node->sim, "health: without a fault, n%u has state %u and tolerance %d",
+			 node->id, view->state, view->tolerance);
+}
+
+static void stay_healthy(struct sim *sim)
+{
+	static const u32 values[LOADS] = { [LOAD_PACED] = 5, [LOAD_SATURATING] = 1000 };
+	struct node *client = sim->node[sim_below(sim, sim->nodes)];
+	u64 until_us = sim->now_us + 3 * SECOND_US;
+	u32 i;
+
+	while (sim->now_us < until_us) {
+		pass(client, values[run.load]);
+		for (i = 0; i < sim->nodes; i++)
+			expect_healthy(sim->node[i]);
+	}
+	recover_expect(sim, "after the load");
+}
+
+/* The time from @leader to the farthest voter of its nearest majority. */
+static u64 majority_distance_us(struct sim *sim, u32 leader)
+{
+	u32 near, i;
+	u64 us;
+
+	for (us = 0;; us += 1000) {
+		for (i = 0, near = 0; i < sim->nodes; i++)
+			near |= (u32)(shape_distance_us(sim, leader, i) <= us) << i;
+		if (sim_quorum(sim, near))
+			return us;
+	}
+}
+
+/* A commit may take a few times as long as on the shortest route. */
+static void expect_quick_commit(struct node *node)
+{
+	struct sim *sim = node->sim;
+	u32 leader = faults_leader(sim)->index;
+	u64 best_us = 2 * (shape_distance_us(sim, node->index, leader) +
+			   majority_distance_us(sim, leader)) + sim->config.write_us;
+	u64 until_us = sim->now_us + 6 * best_us + 10000;
+
+	for (workload_one(sim, node->index, 0); sim->model.pending; step(sim))
+		if (sim->now_us > until_us)
+			sim_fail(sim, "route: a commit on n%u takes many times the %llu us that it needs",
+				 node->id, (unsigned long long)best_us);
+}
+
+static void start(struct node *node)
+{
+	sim_push(node->sim, 1000, HAPPENS_START, node->index, node->life);
+}
+
+/* The tolerated number of voters stop, and the tie-breakers among the others may restart. */
+static void survive_outage(struct sim *sim)
+{
+	u64 until_slot = sim->model.top + OUTAGE_VALUES, until_us = sim->now_us + 10 * SECOND_US;
+	u32 voters = history_newest(sim)->voters, up = voters, i;
+	struct node *client;
+
+	while (port_popcount(voters & ~up) < run.tolerance) {
+		i = sim_one_of(sim, sim_below(sim, 2) ? up : up & shape_servers(sim));
+		up &= ~(1u << i);
+		node_crash(sim->node[i], "for the outage");
+	}
+	client = sim->node[sim_one_of(sim, up & shape_servers(sim))];
+	sim->config.value_max = up & ~shape_servers(sim) && sim_below(sim, 2) ? 7000 : 64;
+	while (sim->model.top < until_slot && sim->now_us < until_us)
+		pass(client, 40);
+	for_each_node(i, run.gave_up)
+		if (!decide(sim->node[i]).single_copy)
+			sim_fail(sim, "copies: n%u does not report the copy that it gave up", i + 1);
+	for_each_node(i, up & ~shape_servers(sim)) {
+		node_crash(sim->node[i], "to be restarted");
+		start(sim->node[i]);
+	}
+	for (i = 0; i < SECOND_US / POLL_US; i++)
+		pass(client, 0);
+	for_each_node(i, voters & ~up)
+		start(sim->node[i]);
+	recover_expect(sim, "after the outage");
+}
+
+static void set_up(struct sim *sim)
+{
+	u32 voters = history_newest(sim)->voters, i;
+
+	run.tolerance = port_min((sim->config.voters - 1) / 2,
+				 (u32)port_popcount(voters & shape_servers(sim)) - 1);
+	/* With one server, this setting refuses every trim. */
+	run.refuse &= port_popcount(voters & shape_servers(sim)) > 1;
+	for (i = 0; i < SITES; i++)
+		sim->network.site_us[i] = sim_below(sim, 2) ? sim_below(sim, SITE_MAX_US) : 0;
+	faults_end(sim);
+	recover_run(sim, SECOND_US, NULL);
+	recover_expect(sim, "in a new group");
+	sim->config.tie_breakers = false;
+	for (i = 0; i < sim->config.learners; i++) {
+		node_init(sim, sim->nodes++, true);
+		start(sim->node[sim->nodes - 1]);
+		recover_change(sim, PAXOS_MEMBER_ADD, sim->nodes, 0);
+	}
+	recover_expect(sim, "with its learners");
+	recover_run(sim, sim->now_us + 2 * SECOND_US, NULL);
+}
+
+static void run_seed(struct sim *sim)
+{
+	u32 i;
+
+	set_up(sim);
+	for (i = 0; i < sim->nodes; i++)
+		expect_quick_commit(sim->node[i]);
+	stay_healthy(sim);
+	if (run.tolerance)
+		survive_outage(sim);
+	sim->recovered_us = sim->healed_us;
+}
+
+static void end_seed(void)
+{
+}
+
+static void report(void)
+{
+	printf("# %llu trims of tie-breakers, of which %llu gave up a copy and reported it\n",
+	       (unsigned long long)trims, (unsigned long long)copies_given_up);
+}
+
+static const struct application shapes = { configure, run_seed, end_seed, report };
+
+const struct application *application = &shapes;
