@@ -48,15 +48,25 @@ bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int membe
 						than_us + than_reach.cost_us);
 }
 
-/* Could a majority commit much faster without @member, going by the latest reports? */
+/*
+ * Could a majority commit much faster without @member, going by the latest reports?  If its links
+ * are the cause, a faster voter's intact reach vouches for the voters that this node does not hear.
+ */
 bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member)
 {
-	unsigned int i;
-	u32 faster = 0;
+	u32 faster = 0, unlinked = 0, i;
+	bool vouched = false;
 
-	for (i = 0; i < r->members; i++)
-		if (paxos_latency_much_faster(r, i, member) && paxos_health_can_vote(r, i))
+	for (i = 0; i < r->members; i++) {
+		if (paxos_latency_much_faster(r, i, member) && paxos_health_can_vote(r, i)) {
 			faster |= paxos_bit(i);
+			vouched |= !paxos_survey_reach(r, i).fault;
+		} else if (i != r->self && !paxos_linked(r, i)) {
+			unlinked |= paxos_bit(i);
+		}
+	}
+	if (vouched && paxos_survey_reach(r, member).fault)
+		faster |= unlinked;
 	return paxos_is_window_majority(r, faster);
 }
 

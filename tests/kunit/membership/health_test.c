@@ -61,6 +61,22 @@ static void a_returning_voter_knows_at_once_that_it_lags(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, lab_view(lab, C)->can_vote);
 }
 
+static void a_leader_with_a_cut_and_a_lossy_link_is_outpaced(struct kunit *test)
+{
+	struct paxos_link_quality lossy = { .cost_us = 200000, .fault = PAXOS_LINK_LOSS };
+	struct lab *lab = healthy(test);
+	struct paxos_replica *a = lab->node[A].replica;
+
+	lab->cut[A] = paxos_bit(C);
+	lab->cut[C] = paxos_bit(A);
+	lab_live(lab, 1500);
+	a->survey.reach = lossy;
+	a->peer[B].summary.reach = lossy;
+	KUNIT_EXPECT_FALSE(test, paxos_latency_outpaced(a, A));
+	a->peer[B].summary.reach = (struct paxos_link_quality) { .cost_us = 1000 };
+	KUNIT_EXPECT_TRUE(test, paxos_latency_outpaced(a, A));
+}
+
 /* C is down, and a change leaves only A.  Until it takes effect, the old voters need B. */
 static void both_configurations_limit_the_tolerance(struct kunit *test)
 {
@@ -308,6 +324,7 @@ static void a_tie_breaker_relays(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_lag_is_judged_by_time),
 	KUNIT_CASE(a_returning_voter_knows_at_once_that_it_lags),
+	KUNIT_CASE(a_leader_with_a_cut_and_a_lossy_link_is_outpaced),
 	KUNIT_CASE(both_configurations_limit_the_tolerance),
 	KUNIT_CASE(a_forgotten_voter_has_no_durable_slots),
 	KUNIT_CASE(a_stopped_voter_does_not_count),
