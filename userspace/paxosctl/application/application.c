@@ -275,21 +275,40 @@ bool application_serves_alone(const struct application *app, uint64_t age_ms)
 	return is_running(app->replica);
 }
 
-uint16_t application_small_voter(const struct application *app, uint16_t node)
+uint16_t replica_small_journal(const struct replica *replica)
 {
-	const struct replica *small;
+	const char *error = replica->up ? replica_error(replica) : NULL;
 	unsigned int named;
 
+	return error && sscanf(error, PAXOS_MACHINE_TOO_SMALL, &named) == 1 ? named : 0;
+}
+
+bool machine_lacks_space(const struct ipc_status *status)
+{
+	bool refuses = false;
+
+	for (struct application app = { 0 }; application_next(status, &app);) {
+		for (const struct replica *at = app.replica; app.in_log && at->node; at++) {
+			if (replica_small_journal(at) &&
+			    strstr(replica_error(at), PAXOS_MACHINE_REFUSES))
+				refuses = true;
+			/* Another host may still work, with a smaller state_max. */
+			else if (is_running(at))
+				return false;
+		}
+	}
+	return refuses;
+}
+
+uint16_t application_small_voter(const struct application *app, uint16_t node)
+{
 	if (!app->in_log || !application_on(app, node)->voter)
 		return 0;
 	for (const struct replica *at = app->replica; at->node; at++) {
-		const char *error = at->up ? replica_error(at) : NULL;
+		const struct replica *small = application_on(app, replica_small_journal(at));
 
-		if (!error || sscanf(error, PAXOS_MACHINE_TOO_SMALL, &named) != 1)
-			continue;
-		small = application_on(app, named);
-		if (small && small->voter && named != node)
-			return named;
+		if (small && small->voter && small->node != node)
+			return small->node;
 	}
 	return 0;
 }

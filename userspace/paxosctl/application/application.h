@@ -82,6 +82,10 @@ bool application_serves_alone(const struct application *app, uint64_t age_ms);
  * votes only until that journal fills, so the module's failure tolerance is too high.
  */
 uint16_t application_small_voter(const struct application *app, uint16_t node);
+/* The node whose journal this host's machine finds too small, or 0.  It checks its own first. */
+uint16_t replica_small_journal(const struct replica *replica);
+/* Do the kernel state machines refuse all updates, because too many journals are too small? */
+bool machine_lacks_space(const struct ipc_status *status);
 
 /* The hosts that have the state. */
 unsigned int application_copies(const struct application *app);

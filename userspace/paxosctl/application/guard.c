@@ -203,6 +203,9 @@ static void check_retire(struct guard *guard, const struct application *app)
 	if (!successor && application_small_voter(app, guard->node))
 		object(guard, REFUSED, PAXOS_MACHINE_TOO_SMALL " for application '%s', so updates could stop without node %u: replace that disk first",
 		       application_small_voter(app, guard->node), app->name, guard->node);
+	if (successor && app->in_log && replica_small_journal(leaving) == successor->node)
+		object(guard, REFUSED, PAXOS_MACHINE_TOO_SMALL " for application '%s', unlike that of node %u: enlarge it first with paxosctl resize",
+		       successor->node, app->name, leaving->node);
 	/* A state in the log is as safe as any chosen value. */
 	if (app->in_log)
 		return;

@@ -128,10 +128,25 @@ static void build_super(struct paxos_super *super, const struct merge *merge,
 			super->ancestor[i].through = cpu_to_le64(merge->identical);
 }
 
+static uint64_t old_ring_size(const struct merge *merge, unsigned int disk)
+{
+	return port_max(merge->disk[disk].seen->ring.size, merge->disk[disk].seen->backup_of);
+}
+
+/* Formatting a whole device can take hours.  This leaves space even if all journals were full. */
+static uint64_t new_ring_size(const struct merge *merge, uint64_t device_size)
+{
+	uint64_t sum = 0;
+
+	for (unsigned int i = 0; i < merge->disks; i++)
+		sum += old_ring_size(merge, i);
+	return port_min(2 * sum, layout_ring_size(device_size));
+}
+
 static int write_disk(struct writer *writer, uint64_t size)
 {
-	struct layout layout = { .device_size = size, .ring_size = layout_ring_size(size) };
 	struct merge *merge = writer->merge;
+	struct layout layout = { .device_size = size, .ring_size = new_ring_size(merge, size) };
 	struct progress progress;
 	int code, error;
 
@@ -174,8 +189,7 @@ static int write_file(struct writer *writer)
 	if (code)
 		return code;
 	for (unsigned int i = 0; i < merge->disks; i++)
-		ring_size = port_max(ring_size, port_max(merge->disk[i].seen->ring.size,
-							 merge->disk[i].seen->backup_of));
+		ring_size = port_max(ring_size, old_ring_size(merge, i));
 	writer->fd = file.fd;
 	if (file.size)
 		code = fail(EXIT_REFUSED, "%s already exists: give the name of a new file",

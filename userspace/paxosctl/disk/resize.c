@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include <uuid/uuid.h>
 
+#include "../application/application.h"
 #include "../cli/node.h"
 #include "../procedure/edit.h"
 #include "../procedure/node.h"
@@ -94,7 +95,8 @@ static bool is_stalled_by_space(const struct ipc_status *status)
 
 	for (unsigned int i = 0; i < status->peers; i++)
 		full |= status->peer[i].voter && status->peer[i].full;
-	return full && status->quorum.tolerance < 0 && status->voters_up == status->voters;
+	return status->voters_up == status->voters &&
+	       ((full && status->quorum.tolerance < 0) || machine_lacks_space(status));
 }
 
 static int stop_safely(struct resize *resize)
