@@ -35,7 +35,8 @@ struct paxos_update {
  * @PAXOS_MACHINE_DETACHED: the group does not run on this host, or cannot be used
  * @PAXOS_MACHINE_RESTORING: the state is older than the log, and awaits a checkpoint
  * @PAXOS_MACHINE_STALE: the machine is catching up, or a fault keeps updates from taking effect
- * @PAXOS_MACHINE_READY: the machine has caught up, and follows the log
+ * @PAXOS_MACHINE_READY: the machine has caught up, and lags by a few election timeouts at most.
+ *	The phase does not change while a callback runs
  * @PAXOS_MACHINE_HALTED: the machine has stopped for good, and can only be closed
  */
 enum paxos_machine_phase {
@@ -91,7 +92,8 @@ struct paxos_machine_info {
  *
  * The callbacks of one machine run one at a time, in process context, and may sleep.  They may
  * call paxos_machine_submit() and paxos_machine_info(), but must not wait for a caller of
- * paxos_machine_sync() or paxos_machine_close().
+ * paxos_machine_sync() or paxos_machine_close().  They may run before paxos_machine_open() has
+ * returned, so one that uses its result must wait for it, for example on a completion.
  *
  * If @apply or @restore returns -ENOMEM or -EAGAIN, the call is repeated later, so @apply must not
  * have changed anything.  Any other error halts the machine on this host, which suits an update or

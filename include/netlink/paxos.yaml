@@ -1853,7 +1853,7 @@ attribute-sets:
         doc: >-
           Present if it runs no application, and will soon need to trim more
           than any application has saved: one should save its state through this
-          slot
+          slot. With a kernel state machine, it awaits a checkpoint of this slot
       -
         name: given-address
         type: binary
@@ -2489,6 +2489,9 @@ operations:
         journal space. Claims on this node do not restrict TRIM. With ALL, the
         other reachable nodes are asked to do the same, each once it has
         SLOT. Takes TIMEOUT_MS. Queued.
+        In the group of a kernel state machine, TRIM needs CAP_NET_ADMIN and
+        ignores ALL. It requests a checkpoint that covers SLOT, and waits until
+        all reachable members have trimmed to that checkpoint.
         Reply: GROUP and a RESULT whose SLOT is the resulting trim point. RESULT
         errors:
         ERANGE: SLOT is not yet chosen and durable on this node.

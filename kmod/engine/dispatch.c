@@ -229,6 +229,21 @@ static bool dispatch_trim(struct paxos_group *group, struct paxos_request *reque
 	return true;
 }
 
+/* A user's trim of a state machine's log only waits; see paxos_link_handles(). */
+static void await_trims(struct paxos_group *group, struct paxos_request *request)
+{
+	const struct sm_view *view = &group->link.view;
+	struct paxos_answer answer = {
+		.outcome = PAXOS_OUTCOME_CHOSEN,
+		.slot = view->member[0].trim,
+	};
+
+	if (request->through > max(view->commit, paxos_log_delivered(group->log)))
+		refuse_trim(group, request, PAXOS_WHY_NOT_CHOSEN);
+	else if (sm_all_have_trimmed(view, request->through))
+		paxos_outcome_finish(group, request, &answer);
+}
+
 /* Does the snapshot cover a corrupt slot, and only slots that were delivered here? */
 static bool replaces_corrupt_slot(struct paxos_group *group, const struct paxos_request *request)
 {
@@ -275,7 +290,10 @@ static void dispatch_commands(struct paxos_group *group)
 	list_for_each_entry_safe(request, next, &group->queue.commands, list) {
 		switch (request->kind) {
 		case PAXOS_KIND_TRIM:
-			trims = trims && dispatch_trim(group, request);
+			if (paxos_link_handles(group, request))
+				await_trims(group, request);
+			else
+				trims = trims && dispatch_trim(group, request);
 			break;
 		case PAXOS_KIND_INSTALLED:
 			dispatch_installed(group, request, &trims);

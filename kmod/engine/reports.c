@@ -438,7 +438,8 @@ static noinline void send_report(struct paxos_group *group, u32 to, u64 wanted)
 
 static void send_if_due(struct paxos_group *group, u32 reporters)
 {
-	u64 trim = paxos_log_first(group->log) - 1, wanted = paxos_retain_wanted(group);
+	u64 wanted = max(paxos_retain_wanted(group), group->link.view.requested);
+	u64 trim = paxos_log_first(group->log) - 1;
 	const struct paxos_view *view = &group->published.view;
 	struct paxos_reports *reports = &group->reports;
 	u64 waited_us = group->now_us - reports->sent_us;

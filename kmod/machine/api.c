@@ -67,6 +67,7 @@ static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, 
 	INIT_LIST_HEAD(&machine->answered);
 	mutex_init(&machine->mutex);
 	sm_init(&machine->sm, ops, ctx, get_random_u64(), ring, ring + PAXOS_QUEUE_BYTES);
+	machine->sm.must_pause = paxos_driver_must_pause;
 	return machine;
 }
 
@@ -224,7 +225,7 @@ void paxos_machine_info(struct paxos_machine *machine, struct paxos_machine_info
  *
  * Queued updates are discarded, and those in flight may still take effect; call
  * paxos_machine_sync() first to keep them.  On return, no callback is running or will run again.
- * This waits for neither a peer nor a disk.
+ * This waits for a running callback, but not for a backlog of updates, a peer or a disk.
  *
  * Context: as for paxos_machine_open().  Not from a callback.
  */
@@ -232,8 +233,8 @@ void paxos_machine_close(struct paxos_machine *machine)
 {
 	if (IS_ERR_OR_NULL(machine))
 		return;
+	WRITE_ONCE(machine->closed, true);
 	mutex_lock(&machine->mutex);
-	machine->closed = true;
 	paxos_driver_detach(machine);
 	mutex_unlock(&machine->mutex);
 	spin_lock_irq(&machine->lock);

@@ -20,12 +20,6 @@ static u32 part_length(u32 size, u32 index)
 	return port_min(size - index * SM_PART_BYTES, SM_PART_BYTES);
 }
 
-/* The bytes of a checkpoint before the caller's state. */
-static u32 prefix_of(const struct sm *sm)
-{
-	return sm_is_raw(sm) ? 0 : sizeof(sm->writers);
-}
-
 /*
  * The parts of different checkpoints must never be mixed.  A CRC would not prevent that, because it
  * is the same for all states of one size that end with a CRC of their own.
@@ -93,7 +87,7 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 {
 	const u8 *buffer = sm->checkpoints.buffer;
 	__le64 known = sm_updates_last_id(sm);
-	u32 prefix = prefix_of(sm);
+	u32 prefix = sm_prefix(sm);
 
 	if (sm_fail(sm, SM_FAULT_RESTORE,
 		    sm->ops.restore(sm->ctx, buffer + prefix, checkpoint->size - prefix)))
@@ -178,9 +172,9 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 	u32 index = le16_to_cpu(header->index);
 
 	if (of->base >= sm->next || is_outdated(sm, of->base) || of->base + 1 < sm->restoring ||
-	    of->size < prefix_of(sm) || supersedes(&c->partial, of))
+	    of->size < sm_prefix(sm) || supersedes(&c->partial, of))
 		return true;
-	if (of->size - prefix_of(sm) > sm->ops.state_max)
+	if (sm->restoring && sm_is_too_large(sm, of))
 		return !sm_fail(sm, SM_FAULT_LOG, -EOVERFLOW);
 	if (!index && !sm->restoring && !sm_is_raw(sm) &&
 	    (supersedes(of, &c->partial) || !was_seen(c, 0)) && !compare(sm, data, of->base))
@@ -223,7 +217,7 @@ static int save(struct sm *sm)
 {
 	struct sm_checkpoint own = { .base = sm->slot, .cost = sm->cost };
 	struct sm_checkpoints *c = &sm->checkpoints;
-	int length = sm->ops.save(sm->ctx, c->buffer + prefix_of(sm), sm->slot);
+	int length = sm->ops.save(sm->ctx, c->buffer + sm_prefix(sm), sm->slot);
 	u32 unwritten;
 
 	/* The callback's -ENOSPC refers to its buffer, and must not be blamed on the journal. */
@@ -231,8 +225,8 @@ static int save(struct sm *sm)
 		return length;
 	if (length < 0 || length > sm->ops.state_max)
 		return -EOVERFLOW;
-	memcpy(c->buffer, &sm->writers, prefix_of(sm));
-	own.size = prefix_of(sm) + length;
+	memcpy(c->buffer, &sm->writers, sm_prefix(sm));
+	own.size = sm_prefix(sm) + length;
 	own.digest = sm_digest(c->buffer, own.size);
 	unwritten = own.size;
 	if (sm->changed <= c->partial.base && contents_of(&own) == contents_of(&c->partial)) {

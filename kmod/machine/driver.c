@@ -19,7 +19,7 @@
 #include "driver.h"
 
 #define SLOTS_PER_RUN	64u
-#define RUN_MS		100u	/* a run begins no further slot after this time */
+#define RUN_MS		100u	/* a run begins no further update after this time */
 #define REPORT_MS	500u
 
 struct call {
@@ -319,16 +319,24 @@ static void follow_group(struct paxos_machine *machine)
 	spin_unlock(&link->lock);
 }
 
+bool paxos_driver_must_pause(struct sm *sm)
+{
+	const struct paxos_machine *machine = container_of(sm, struct paxos_machine, sm);
+
+	return READ_ONCE(machine->closed) || time_after_eq(jiffies, machine->run_end);
+}
+
 /* Apply some slots, and return true if there may be more.  The machine may be closed meanwhile. */
 static bool learn(struct paxos_machine *machine)
 {
 	struct paxos_group *group = machine->at.group;
 	struct sm *sm = &machine->sm;
 	struct paxos_chosen chosen;
-	u64 slot, first, end_ms = now_ms() + RUN_MS;
-	bool more = true;
+	bool more = true, resumed = sm->offset;
+	u64 slot, first;
 	int i, err;
 
+	machine->run_end = jiffies + msecs_to_jiffies(RUN_MS);
 	kref_get(&group->refs);
 	for (i = 0; i < SLOTS_PER_RUN && more && !sm_is_halted(sm); i++) {
 		slot = sm->next;
@@ -336,7 +344,7 @@ static bool learn(struct paxos_machine *machine)
 		cond_resched();
 		err = paxos_learners_read(group, slot, &chosen, &first);
 		mutex_lock(&machine->mutex);
-		if (machine->closed || err == PAXOS_NOT_YET || err == -ESHUTDOWN)
+		if (READ_ONCE(machine->closed) || err == PAXOS_NOT_YET || err == -ESHUTDOWN)
 			more = false;
 		else if (err == -ESTALE)
 			sm_trimmed(sm, first);
@@ -351,7 +359,8 @@ static bool learn(struct paxos_machine *machine)
 		/* The engine wakes the machine again for any later slot. */
 		if (!err && sm->next > READ_ONCE(group->link.announced))
 			more = false;
-		if (more && now_ms() >= end_ms)
+		/* Nothing is saved or proposed within a batch, so some runs must end after one. */
+		if (more && (paxos_driver_must_pause(sm) || (resumed && !sm->offset)))
 			break;
 	}
 	paxos_group_drop(group);
@@ -419,7 +428,7 @@ static bool run(struct paxos_machine *machine)
 
 	follow_group(machine);
 	more = machine->at.admitted && learn(machine);
-	if (machine->closed)
+	if (READ_ONCE(machine->closed))
 		return false;
 	take_input(machine);
 	requests = make_requests(machine);
@@ -445,7 +454,7 @@ void paxos_driver_run(struct work_struct *work)
 	if (machine->queue == paxos_storage_workqueue && machine->at.group)
 		paxos_memory_begin(&machine->at.group->pins);
 	take_answers(machine);
-	if (!machine->closed && run(machine))
+	if (!READ_ONCE(machine->closed) && run(machine))
 		paxos_driver_wake(machine);
 	paxos_memory_end(memory);
 	mutex_unlock(&machine->mutex);

@@ -34,9 +34,11 @@ struct paxos_machine {
 	bool running;			/* @work will look at @sm.shared again */
 	struct paxos_group *engine;	/* @at.group, for callers that cannot take the mutex */
 
+	bool closed;			/* set without a lock, to make @work release the mutex */
+
 	/* Protects the rest.  It is held across the callbacks, but never across disk I/O. */
 	struct mutex mutex;
-	bool closed;
+	unsigned long run_end;		/* in jiffies */
 	struct paxos_attachment at;
 	u8 log[16];			/* the identity of the log that was applied */
 	struct paxos_machine_info told;	/* what the caller was last told */
@@ -48,6 +50,7 @@ struct paxos_machine {
 void paxos_driver_run(struct work_struct *work);
 void paxos_driver_propose(struct paxos_machine *machine, const struct paxos_group *group);
 bool paxos_driver_is_answered(const struct paxos_group *group);
+bool paxos_driver_must_pause(struct sm *sm);
 void paxos_driver_wake(struct paxos_machine *machine);
 void paxos_driver_put(struct paxos_machine *machine);
 void paxos_driver_detach(struct paxos_machine *machine);

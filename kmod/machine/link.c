@@ -63,6 +63,27 @@ static void view_peer(const struct paxos_group *group, struct sm_member *member)
 				claim->report.ready;
 }
 
+/*
+ * A user's trim discards nothing itself.  While it is queued, the machines write a checkpoint that
+ * covers its slot, and the nodes trim to that.
+ */
+bool paxos_link_handles(const struct paxos_group *group, const struct paxos_request *request)
+{
+	return group->kernel == PAXOS_KERNEL_MACHINE && request->kind == PAXOS_KIND_TRIM &&
+	       request != &group->retain.request;
+}
+
+static u64 requested_trim(const struct paxos_group *group)
+{
+	const struct paxos_request *request;
+	u64 through = 0;
+
+	list_for_each_entry(request, &group->queue.commands, list)
+		if (paxos_link_handles(group, request))
+			through = max(through, request->through);
+	return through;
+}
+
 static void update_view(struct paxos_group *group)
 {
 	struct paxos_machine_link *link = &group->link;
@@ -75,6 +96,7 @@ static void update_view(struct paxos_group *group)
 	view->trim_due = group->published.trim_due;
 	view->scarce = group->fx->journal_scarce;
 	view->election_ms = group->election_ms;
+	view->requested = requested_trim(group);
 	view->member[0].node = group->node;
 	view->member[0].trim = paxos_log_first(group->log) - 1;
 	view->member[0].size = paxos_journal_size(group->journal);

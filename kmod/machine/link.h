@@ -10,6 +10,7 @@
 struct net;
 struct paxos_group;
 struct paxos_machine;
+struct paxos_request;
 
 struct paxos_machine_link {
 	spinlock_t lock;		/* protects the next three fields */
@@ -31,6 +32,7 @@ struct paxos_machine_link {
 
 /* Under the engine lock. */
 void paxos_link_poll(struct paxos_group *group);
+bool paxos_link_handles(const struct paxos_group *group, const struct paxos_request *request);
 u64 paxos_link_trim_point(struct paxos_group *group);
 u64 paxos_link_skip_point(struct paxos_group *group);
 

@@ -155,6 +155,7 @@ static void replay_slot(struct sm *sm, const u8 *value, u32 length)
 /*
  * Process slot @sm->next; @length is 0 if it has no value.  Returns false if the machine cannot
  * continue now.  Comparing, searching for or restoring a checkpoint moves @sm->next back.
+ * A pause within a batch leaves it unchanged.
  */
 bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 {
@@ -168,7 +169,7 @@ bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 		return true;
 	}
 	if (length && !apply_value(sm, value, length))
-		return false;
+		return !sm->error;
 	if (!searching && (sm->restoring || sm_is_comparing(sm)))
 		return true;
 	if (!searching) {
@@ -177,6 +178,41 @@ bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 	}
 	sm->next = (sm->restoring ? sm->next : sm->slot) + 1;
 	return true;
+}
+
+/* ---- keeping up ---- */
+
+/*
+ * A machine has caught up when it reaches a commit index within an election timeout of noting it.
+ * It lags only after two, so that a backlog of about one does not make its phase alternate.
+ */
+static void measure_pace(struct sm *sm, u64 now_ms)
+{
+	const struct sm_view *view = &sm->view;
+	struct sm_pace *pace = &sm->pace;
+	u64 age_ms = now_ms - pace->since_ms;
+
+	/* After an outage, the view's commit index may be old.  Locks do not use the phase. */
+	if (!view->serves && !sm_is_raw(sm))
+		pace->barrier = sm->reading.number + 1;
+	if (sm->slot < port_min(pace->slot, view->commit)) {
+		pace->lags |= age_ms > 2ull * view->election_ms;
+		return;
+	}
+	pace->lags &= age_ms > view->election_ms && sm->slot < view->commit;
+	pace->slot = view->commit;
+	pace->since_ms = now_ms;
+}
+
+/* Has an outage ended, after which the state has not reached a barrier yet? */
+static bool is_returning(const struct sm *sm)
+{
+	return sm->view.serves && sm->confirmed.number < sm->pace.barrier;
+}
+
+static bool has_caught_up(const struct sm *sm)
+{
+	return sm->view.serves && sm->confirmed.began_ms && !is_returning(sm) && !sm->pace.lags;
 }
 
 /* ---- requests ---- */
@@ -199,7 +235,7 @@ static bool next_barrier(struct sm *sm, u64 now_ms, struct sm_request *request)
 	if (!sm_is_settled(sm, SM_LANE_BARRIER) || sm->flight[SM_LANE_BARRIER].resume_ms)
 		return false;
 	if (sm->confirmed.began_ms >= port_max(sm->checkpoints.start_ms, 1) &&
-	    sm->confirmed.ticket == sm->wanted && !sm_checkpoint_waits(sm))
+	    sm->confirmed.ticket == sm->wanted && !sm_checkpoint_waits(sm) && !is_returning(sm))
 		return false;
 	sm->reading = (struct sm_read) {
 		.number = sm->reading.number + 1, .ticket = sm->wanted, .began_ms = now_ms,
@@ -223,6 +259,7 @@ bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 
 	if (!sm->view.members || sm_is_halted(sm))
 		return false;
+	measure_pace(sm, now_ms);
 	for (lane = 0; lane < SM_LANES; lane++)
 		if (sm_is_settled(sm, lane) && now_ms >= sm->flight[lane].resume_ms)
 			sm->flight[lane].resume_ms = 0;
@@ -276,7 +313,7 @@ static const char *describe_error(const struct sm *sm)
 		break;
 	}
 	if (sm->error == -EOVERFLOW)
-		return "a checkpoint exceeds state_max; load the module as on the other hosts";
+		return "the checkpoint to restore exceeds state_max";
 	if (sm->error == -ESTALE)
 		return "the outcome of its pending updates is unknown; reload the module";
 	return sm->error == -EMEDIUMTYPE ? "the log belongs to another application" :
@@ -292,6 +329,15 @@ static bool lacks_checkpoint(const struct sm *sm)
 	       sm->next > sm->view.commit && sm->view.serves && !sm->checkpoints.partial.size;
 }
 
+/* A new machine restores the first checkpoint of its log, which need not be the newest. */
+static bool has_unusable_checkpoint(const struct sm *sm)
+{
+	const struct sm_checkpoints *c = &sm->checkpoints;
+
+	return sm_is_too_large(sm, &c->newest) ||
+	       (sm_is_too_large(sm, &c->previous) && sm->view.member[0].trim <= c->previous.base);
+}
+
 /* Returns the machine's fault or 0, and describes a fault in @text, whose @size may be 0. */
 int sm_explain(const struct sm *sm, char *text, size_t size)
 {
@@ -305,13 +351,18 @@ int sm_explain(const struct sm *sm, char *text, size_t size)
 	if (!sm->view.members)
 		return 0;
 	if (sm->space.too_small) {
-		snprintf(text, size, PAXOS_MACHINE_TOO_SMALL "; the state needs %llu MiB",
-			 sm->space.too_small, (unsigned long long)(sm_space_needed(sm) >> 20));
+		snprintf(text, size, PAXOS_MACHINE_TOO_SMALL "; the state needs %llu MiB%s",
+			 sm->space.too_small, (unsigned long long)(sm_space_needed(sm) >> 20),
+			 sm->space.size ? "" : PAXOS_MACHINE_REFUSES);
 		return -EFBIG;
 	}
 	if (lacks_checkpoint(sm)) {
 		snprintf(text, size, "the log is trimmed, and has no checkpoint of this module");
 		return -ENODATA;
+	}
+	if (!error && has_unusable_checkpoint(sm)) {
+		snprintf(text, size, "a checkpoint exceeds state_max, so a reload could fail");
+		return -EOVERFLOW;
 	}
 	if (error)
 		snprintf(text, size, "cannot write a checkpoint: %s (error %d)",
@@ -327,7 +378,7 @@ static enum paxos_machine_phase phase_of(const struct sm *sm)
 		return PAXOS_MACHINE_DETACHED;
 	if (sm->restoring)
 		return PAXOS_MACHINE_RESTORING;
-	if (!sm->view.serves || !sm->confirmed.began_ms || sm->error || !sm->space.size ||
+	if (!has_caught_up(sm) || sm->error || !sm->space.size ||
 	    (sm->checkpoints.error && !sm_space_for_updates(sm)))
 		return PAXOS_MACHINE_STALE;
 	return PAXOS_MACHINE_READY;

@@ -62,6 +62,13 @@ struct sm_read {
 	u64 began_ms;			/* 0: there is none */
 };
 
+/* Whether the state keeps up with the group. */
+struct sm_pace {
+	u64 slot, since_ms;		/* a commit index to reach, and when it was noted */
+	bool lags;
+	u64 barrier;			/* the number of the first one after the last outage */
+};
+
 struct sm_checkpoints {
 	struct sm_checkpoint newest, previous;
 	/* The incomplete one in the log; its size is 0 if there is none. */
@@ -105,6 +112,7 @@ enum sm_fault { SM_FAULT_LOG, SM_FAULT_READ, SM_FAULT_APPLY, SM_FAULT_RESTORE };
 struct sm {
 	struct paxos_machine_ops ops;
 	void *ctx;
+	bool (*must_pause)(struct sm *sm);	/* optional; asked between the updates of a batch */
 	u32 magic;
 	struct sm_shared shared;
 
@@ -129,6 +137,7 @@ struct sm {
 	struct sm_flight flight[SM_LANES];
 	u64 wanted;			/* copy of @shared.wanted */
 	struct sm_read reading, confirmed;
+	struct sm_pace pace;
 };
 
 /* Does the caller have its own entry format? */
@@ -216,6 +225,17 @@ static inline u64 sm_mix(u64 hash)
 static inline size_t sm_buffer_size(const struct paxos_machine_ops *ops)
 {
 	return sizeof(struct sm_writers) + ops->state_max;
+}
+
+/* The bytes of a checkpoint before the caller's state. */
+static inline u32 sm_prefix(const struct sm *sm)
+{
+	return sm_is_raw(sm) ? 0 : sizeof(sm->writers);
+}
+
+static inline bool sm_is_too_large(const struct sm *sm, const struct sm_checkpoint *checkpoint)
+{
+	return checkpoint->size > sm_prefix(sm) + sm->ops.state_max;
 }
 
 /* The interface.  The first three calls need the lock of @shared. */

@@ -88,6 +88,7 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 	u32 voters = 0, small_voters = 0;
 	u64 fullest = 0;
 
+	space.needed = view->requested;
 	for (member = self; member < self + view->members; member++) {
 		if (!member->listed)
 			continue;
@@ -217,6 +218,17 @@ bool sm_must_follow(const struct sm_view *view)
 	const struct sm_member *self = view->member;
 
 	return view->scarce || (self->node == view->leader && self->used >= usable(self) / 8 * 3);
+}
+
+/* Have this node and all members that are up trimmed through @slot? */
+bool sm_all_have_trimmed(const struct sm_view *view, u64 slot)
+{
+	const struct sm_member *member;
+
+	for (member = view->member; member < view->member + view->members; member++)
+		if (member->listed && member->up && member->trim < slot)
+			return false;
+	return view->members;
 }
 
 /*

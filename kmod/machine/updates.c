@@ -152,7 +152,7 @@ static bool apply_update(struct sm *sm, const u8 *value, u32 length, bool local)
 	return true;
 }
 
-/* Apply the rest of the batch in slot @sm->next.  Returns false if an update has failed. */
+/* Apply the rest of the batch in slot @sm->next.  Returns false after a failure or for a pause. */
 bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length)
 {
 	struct sm_flight *flight = &sm->flight[SM_LANE_UPDATES];
@@ -166,10 +166,14 @@ bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *d
 			flight->resume_ms = 1;
 		return true;
 	}
-	for (; sm->offset < length; sm->offset += LENGTH_BYTES + length_at(data + sm->offset))
+	while (sm->offset < length) {
 		if (!apply_update(sm, data + sm->offset + LENGTH_BYTES,
 				  length_at(data + sm->offset), own))
 			return false;
+		sm->offset += LENGTH_BYTES + length_at(data + sm->offset);
+		if (sm->offset < length && sm->must_pause && sm->must_pause(sm))
+			return false;
+	}
 	sm->offset = 0;
 	sm_updates_replay(&sm->writers, header, sm->next);
 	acknowledge(sm, own);

@@ -12,7 +12,7 @@ struct sm_member {
 	bool runs;			/* it has a machine that could write a checkpoint */
 	u64 size, used;			/* of its journal, in bytes; 0: not reported */
 	u64 trim;			/* its trim point when it measured @used */
-	u64 needs;			/* it must skip at least to this slot; 0: it need not */
+	u64 needs;			/* it awaits a trim point from this slot on, or 0 */
 };
 
 struct sm_view {
@@ -23,6 +23,7 @@ struct sm_view {
 	u32 election_ms;
 	u64 durable;			/* all slots through this one are on its disk */
 	u64 commit;			/* the highest commit index that it has heard of */
+	u64 requested;			/* a local user awaits a trim through this slot, or 0 */
 	u32 members;
 	struct sm_member member[PAXOS_MEMBERS_MAX];	/* the first one is this node */
 };
@@ -37,6 +38,7 @@ struct sm_checkpoint {
 void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basic);
 u64 sm_follow_trims(struct sm_checkpoint *awaited, const struct sm_view *view);
 bool sm_must_follow(const struct sm_view *view);
+bool sm_all_have_trimmed(const struct sm_view *view, u64 slot);
 u64 sm_skip_point(const struct sm_view *view, u64 trim);
 
 #endif /* _PAXOS_MACHINE_VIEW_H */

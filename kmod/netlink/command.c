@@ -21,10 +21,16 @@ static struct paxos_group *find_group(struct sk_buff *skb, struct genl_info *inf
 				      enum paxos_kind kind)
 {
 	const struct nlattr *name = info->attrs[PAXOS_A_GROUP];
+	struct paxos_group *group;
 
-	if (kind == PAXOS_KIND_TRIM || kind == PAXOS_KIND_INSTALLED)
+	if (kind == PAXOS_KIND_INSTALLED)
 		return paxos_nl_group_to_trim(skb, name, info->extack);
-	return paxos_nl_group_to_use(skb, name, info->extack);
+	group = paxos_nl_group_to_use(skb, name, info->extack);
+	/* With a state machine, a trim only asks for a checkpoint. */
+	if (IS_ERR(group) || kind != PAXOS_KIND_TRIM || group->kernel == PAXOS_KERNEL_MACHINE)
+		return group;
+	paxos_group_drop(group);
+	return paxos_nl_group_to_trim(skb, name, info->extack);
 }
 
 /* Queue one request with a value buffer of @value_size bytes.  @parse, if not NULL, fills it in. */

@@ -10,7 +10,8 @@
  * they need a separate permission (gid_snapshots).  So do channels, which can supply a snapshot.
  *
  * In an exclusive group nobody may propose or trim, and members of the gid may only read: a flood
- * of their barriers could otherwise delay those of the kernel module that owns the log.
+ * of their barriers could otherwise delay those of the kernel module that owns the log.  An
+ * administrator may, however, ask a state machine for a trim.
  *
  * A socket can be inherited or passed to another process.  Both its opener and the sender must
  * therefore be members of the gid, so that neither can lend its permissions to the other.  A dump

@@ -4,7 +4,7 @@
 # Helpers for the parts that run modules/paxos_table.c on four hosts.
 
 [ -e /sys/module/paxos ] || insmod /paxos.ko
-modprobe brd rd_nr=5 rd_size=131072
+modprobe brd rd_nr=5 rd_size=$((${disk_mib:-128} * 1024))
 network_up 4
 disk_of() { echo "/dev/ram$1"; }
 
@@ -25,6 +25,8 @@ updated() { updates "$@" && drained "$1"; }
 synced() { tell_table "$1" sync "$2" || { table "$1"; px "$1" status kv; return 1; }; } # host ms
 
 is_trimmed() { [ "$(field "$1" first)" -gt "$2" ]; } # host slot
+
+checkpoint() { px "$1" "${@:2}" trim kv "$(px "$1" -b barrier kv)"; } # host option...
 
 # The tables are equal and in order, and hold exactly the updates that were acknowledged.
 tables_agree() { # host...

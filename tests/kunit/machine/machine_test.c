@@ -810,6 +810,84 @@ static void a_failed_save_is_reported_while_it_matters(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, follow(a)->error, 0);
 }
 
+static void a_large_checkpoint_halts_only_a_restore(struct kunit *test)
+{
+	u64 base;
+
+	b->size = 256;
+	b->sm.ops.state_max = b->size;
+	choose(a, batch(a, "x"));
+	base = want_checkpoint();
+	drain(a);
+	choose(b, batch(b, "y"));
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
+	b->view.requested = bench->top;
+	KUNIT_EXPECT_EQ(test, drain(b), 1);
+	KUNIT_EXPECT_EQ(test, follow(b)->error, -EOVERFLOW);
+	b->view.durable = bench->top;
+	follow(b);
+	b->view.member[0].trim = sm_trim_point(&b->sm);
+	KUNIT_EXPECT_EQ(test, follow(b)->error, 0);
+	open_as(b, 2);
+	b->sm.ops.state_max = 256;
+	sm_trimmed(&b->sm, base + 1);
+	KUNIT_EXPECT_TRUE(test, follow(b)->phase == PAXOS_MACHINE_HALTED);
+}
+
+/* ---- readiness ---- */
+
+static bool is_ready(struct host *host)
+{
+	drain(host);
+	return follow(host)->phase == PAXOS_MACHINE_READY;
+}
+
+static void an_outage_needs_a_new_barrier(struct kunit *test)
+{
+	struct sm_request *request = &bench->request[ENTRIES_MAX - 1];
+
+	KUNIT_EXPECT_TRUE(test, is_ready(a));
+	a->view.serves = false;
+	KUNIT_EXPECT_FALSE(test, is_ready(a));
+	a->view.serves = true;
+	follow(a);
+	KUNIT_ASSERT_TRUE(test, sm_next(&a->sm, bench->now_ms, request));
+	sm_answer(&a->sm, request->lane, 0, bench->top + 1, bench->now_ms);
+	KUNIT_EXPECT_FALSE(test, is_ready(a));
+	choose(a, batch(a, "x"));
+	KUNIT_EXPECT_TRUE(test, is_ready(a));
+}
+
+/* A slot arrives every 10 ms, @lag_ms after it was chosen.  Returns the changes of readiness. */
+static int changes_at(u32 lag_ms)
+{
+	bool ready = is_ready(a);
+	int changes = 0, i;
+
+	for (i = 0; i < 100; i++) {
+		bench->now_ms += 10;
+		choose(NULL, &noop);
+		a->view.commit = bench->top + lag_ms / 10;
+		changes += ready != is_ready(a);
+		ready = is_ready(a);
+	}
+	return changes;
+}
+
+static void readiness_follows_the_lag_in_time(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, changes_at(90), 0);
+	KUNIT_EXPECT_EQ(test, changes_at(190), 0);
+	KUNIT_EXPECT_EQ(test, changes_at(250), 1);
+	KUNIT_EXPECT_EQ(test, changes_at(110), 0);
+	KUNIT_EXPECT_EQ(test, changes_at(90), 1);
+	KUNIT_EXPECT_EQ(test, changes_at(0), 0);
+	/* Idle time is not lag. */
+	bench->now_ms += 10000;
+	a->view.commit++;
+	KUNIT_EXPECT_TRUE(test, is_ready(a));
+}
+
 /* ---- space ---- */
 
 static void a_trim_waits_for_a_durable_checkpoint(struct kunit *test)
@@ -946,6 +1024,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_slow_save_supersedes_no_other_writer),
 	KUNIT_CASE(a_full_buffer_is_not_a_full_journal),
 	KUNIT_CASE(a_failed_save_is_reported_while_it_matters),
+	KUNIT_CASE(a_large_checkpoint_halts_only_a_restore),
+	KUNIT_CASE(an_outage_needs_a_new_barrier),
+	KUNIT_CASE(readiness_follows_the_lag_in_time),
 	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
 	KUNIT_CASE(a_leader_follows_trims_before_updates_stop),
 	KUNIT_CASE(updates_wait_for_the_trim),

@@ -35,7 +35,8 @@ unloaded() {
 
 keeps_checkpoints() {
 	local text='start it with kernel = machine'
-	refuses 2 reserved px 3 trim tb 1000000 && refuses 2 reserved px 1 trim kv 100 --force &&
+	refuses 2 'not chosen' px 3 trim tb 1000000 && px 3 trim tb "$(px 3 -b barrier tb)" &&
+		refuses 2 reserved px 1 snapshot-installed kv 100 --force &&
 		updated 2 10 && tables_agree 1 2 && table_field 1 sum >/tmp/sum &&
 		px 3 wait tb chosen "$(chosen 1)" && px 3 group del tb &&
 		refuses 2 "$text" start_tie_breaker --retain 1 && updated 1 10 && stop_cluster 2 &&
@@ -75,6 +76,35 @@ small_journal() {
 		px 1 -t 60 member replace kv 3 4 && shows 0 healthy px 1 status kv --strict
 }
 
+small_successor() {
+	stop_node 3 && paxosctl format "$(disk_of 3)" --cluster "$(field 1 cluster)" --node 5 --join \
+		--size 16M --force && start_joined 3 1 2 && px 1 member add kv 5 "$(address 3)" &&
+		refuses 2 'node 5 is too small' px 1 -t 60 member replace kv 2 5
+}
+
+grows() { # host
+	local peer
+	{
+		printf '%s\n' '[group]' 'kernel = machine' "key_file = $key_file" \
+			"device = $(disk_of "$1")" "cluster = $(field "$1" cluster)"
+		for peer in 1 2 3; do printf '%s\n' "[peer $peer]" "address = $(address $peer)"; done
+	} >/tmp/kv.conf
+	px "$1" -t 20 resize /tmp/kv.conf --size 24M
+}
+
+all_journals_small() {
+	new_tables 16M keys=262144
+	shows 4 'updates fail' px 1 status kv --check && sleep 2 && grows 1 && sleep 2 && grows 2 &&
+		grows 3 && updated 1 10 && tables_agree 1 2 3
+}
+
+salvages_to_device() {
+	end_tables && paxosctl salvage "$(disk_of 1)" --to /dev/ram0 --force &&
+		px 1 group add kv --device /dev/ram0 --listen "$(address 1)" --key-file "$key_file" \
+			--kernel machine && load_table keys=262144 && tables_agree 1 &&
+		is $((48 << 20)) field 1 size
+}
+
 # The only checkpoint follows the lost slots, and the log is not trimmed yet.
 skips_missing() {
 	end_tables && load_table && format_disks 1 --size 16M && start_cluster 1 &&
@@ -85,6 +115,16 @@ skips_missing() {
 			--skip-missing --force &&
 		px 1 group add kv --device /tmp/salvaged --listen "$(address 1)" --key-file "$key_file" \
 			--kernel machine && load_table && tables_agree 1 && is "$(</tmp/sum)" table_field 1 sum
+}
+
+# The leader's queue is full.  Its round trips to the others take 200 and 300 ms.
+stays_ready() {
+	local host before
+	new_tables 100M && px 1 leader transfer kv 1 && netem 2 delay 100ms &&
+		at 3 tc qdisc add dev eth0 root netem delay 200ms && tables_agree 1 2 3 || return
+	before=$(for host in 1 2 3; do table_field $host lapses; done)
+	updated 1 3000 1000 8000 && tables_agree 1 2 3 &&
+		[ "$(for host in 1 2 3; do table_field $host lapses; done)" = "$before" ]
 }
 
 link_to_3() { tc qdisc del dev v3 root && tc qdisc add dev v3 root netem "$@"; }
@@ -161,7 +201,12 @@ ok "a state that is ahead of the salvaged log fails until its module is reloaded
 px 3 group del tb &>/dev/null
 end_tables
 ok "one small journal degrades the group until it is replaced" small_journal
+ok "a voter is not replaced by one with a small journal" small_successor
+ok "journals that are all too small grow without --force" all_journals_small
+ok "a salvage formats only a part of a large device" salvages_to_device
 ok "a checkpoint overrules the slots that a salvage has lost" skips_missing
+ok "the tables stay ready under a saturating load, also at a distance" stays_ready
+netem 3 off
 ok "the backup of a node that lags has a checkpoint" backs_up_while_lagging
 ok "a new host without the setting is told so" joins_without_setting 'locks and kernel are equal'
 security=--insecure ok "also without a key" joins_without_setting 'set kernel = machine here too'

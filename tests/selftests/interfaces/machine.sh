@@ -34,17 +34,57 @@ survives_reboot() {
 		tables_agree 1 2 3 4 && is "$sum" table_field 2 sum
 }
 
+unloads_quickly() {
+	local began=${EPOCHREALTIME/./}
+	rmmod paxos_table && ((${EPOCHREALTIME/./} - began < 1000000))
+}
+
 unloads_in_partition() {
-	local began
 	updates 1 100000 1 && updates 3 100000 1 && cut_off 3 && ! tell_table 3 sync 500 || return
-	began=${EPOCHREALTIME/./}
-	rmmod paxos_table && ((${EPOCHREALTIME/./} - began < 1000000)) && load_table &&
-		updates 3 10 && plug_in 3 && tables_agree 1 2 3
+	unloads_quickly && load_table && updates 3 10 && plug_in 3 && tables_agree 1 2 3
 }
 
 namespace_exits() {
 	updates 4 100000 5 && usleep 200000 && ip netns del n4 &&
 		comes_true 60 test ! -e /sys/class/net/v4 && network_up 4 && tables_agree 1 2 3
+}
+
+first_leads() { new_tables 16M && px 1 leader transfer kv 1 && updated 1 10 && tables_agree 1 2 3; }
+
+ready_after_partition() {
+	local status
+	first_leads && cut_off 3 && comes_true 10 table_has 3 ready=0 && updated 1 300 20 1000 &&
+		tc qdisc add dev v3 root netem rate 2mbit && plug_in 3 &&
+		px 3 -t 60 wait kv restored && table_has 3 "w$(writer_of 1)=310"
+	status=$?
+	tc qdisc del dev v3 root && return $status
+}
+
+# The batch takes host 3 more than 20 s.
+lags_in_a_batch() {
+	tell_table 3 slow 20 && updated 1 1000 1000 && sleep 3 && table_has 3 ready=0 &&
+		refuses 4 'is not ready' px 3 status kv --check
+}
+
+tries_version() { # bytes that its format adds
+	first_leads && tell_table 1 reload "$1" && px 1 wait kv restored && checkpoint 2 &&
+		updated 2 10 && tables_agree 2 3
+}
+
+rolls_back() { # the old version's error
+	tell_table 1 reload 0 && comes_true 10 table_has 1 "error=-$1" &&
+		lacks warning eval 'checkpoint 1 2>&1' && tell_table 1 reload 0 && tell_table 3 reload 0 &&
+		tables_agree 1 2 3 && comes_true 10 px 2 status kv --strict
+}
+
+larger_checkpoint() {
+	tries_version 4096 && px 2 status kv --check && table_has 2 error=-75 && rolls_back 75
+}
+
+trim_needs_checkpoint() {
+	local first
+	first=$(field 1 first) && rmmod paxos_table && refuses 3 'timed out' checkpoint 1 -t 2 &&
+		is "$first" field 1 first && load_table && tables_agree 1 2 3
 }
 
 is_refused() { # errno text
@@ -70,7 +110,7 @@ foreign_log() {
 }
 
 ok "updates wait for the group in a bounded queue" queues_without_group
-ok "processes can neither propose nor trim" eval '! px 1 propose kv x && ! px 1 trim kv 1'
+ok "processes cannot propose" refuses 2 reserved px 1 propose kv x
 ok "nor can another module" refuses 1 'not permitted' at 1 insmod /paxos_tail.ko group=kv
 ok "a node returns from behind the trim points, with its queue" returns_from_behind
 ok "updates keep their order under loss and through new leaders" keeps_order
@@ -78,6 +118,12 @@ ok "a new host gets the table" joins
 ok "the table survives a restart of everything" survives_reboot
 ok "rmmod takes less than a second under traffic, in a partition" unloads_in_partition
 ok "a namespace exits under load" namespace_exits
+ok "after a partition, a table is ready only when it has caught up" ready_after_partition
+ok "a table that lags is not ready, and keeps reporting" lags_in_a_batch
+ok "rmmod does not wait for the rest of its batch" unloads_quickly
+ok "a requested checkpoint takes a new format back" eval 'tries_version 8 && rolls_back 22'
+ok "a larger checkpoint halts only a host that must restore it" larger_checkpoint
+ok "a trim discards nothing without a new checkpoint" trim_needs_checkpoint
 ok "a table is not mixed with another log" another_log
 ok "a state that is too large is refused before it has grown" too_large
 ok "a group without the setting is refused" lacks_setting

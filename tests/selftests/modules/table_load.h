@@ -3,6 +3,9 @@
  * The load generator of paxos_table.c.  Reading /proc/net/paxos_table shows the table.  Writing
  * "WRITER COUNT PER_TICK BYTES" starts updates, and "sync MS" is a linearizable read.  A writer's
  * number must not be used again after the module was reloaded.
+ *
+ * "slow MS" makes each apply() sleep.  "reload EXTRA" stands for loading another version on one
+ * host, and must not overlap another access to the file.
  */
 #include <linux/jhash.h>
 #include <linux/proc_fs.h>
@@ -53,6 +56,8 @@ static int show(struct seq_file *file, void *unused)
 	struct paxos_machine_info info;
 	uint i;
 
+	if (IS_ERR(load->table.machine))
+		return PTR_ERR(load->table.machine);
 	paxos_machine_info(load->table.machine, &info);
 	seq_printf(file, "ready=%d error=%d slot=%llu limit=%u faults=%llu",
 		   info.phase == PAXOS_MACHINE_READY, info.error, info.slot, info.state_limit,
@@ -60,6 +65,7 @@ static int show(struct seq_file *file, void *unused)
 	seq_printf(file, " acknowledged=%llu pending=%llu refused=%llu refusal=%d",
 		   info.acknowledged, load->left + load->submitted - info.acknowledged,
 		   load->refused, load->error);
+	seq_printf(file, " lapses=%u", READ_ONCE(load->table.lapses));
 	for (i = 0; i < ARRAY_SIZE(state->serial); i++)
 		if (state->serial[i])
 			seq_printf(file, " w%u=%llu", i, state->serial[i]);
@@ -69,14 +75,33 @@ static int show(struct seq_file *file, void *unused)
 	return 0;
 }
 
+static int reload(struct load *load, struct net *net, uint extra)
+{
+	struct table *table = &load->table;
+
+	paxos_machine_close(table->machine);
+	*table = (struct table) { .state = memset(table->state, 0, STATE_BYTES), .extra = extra };
+	load->left = 0;
+	load->submitted = 0;
+	return machine_open(table, net);
+}
+
 static int control(struct file *file, char *text, size_t length)
 {
 	struct load *load = net_generic(seq_file_single_net(file->private_data), load_id);
-	uint ms;
+	uint ms, extra;
 
+	if (IS_ERR(load->table.machine))
+		return PTR_ERR(load->table.machine);
+	if (sscanf(text, "slow %u", &ms) == 1) {
+		WRITE_ONCE(load->table.apply_ms, ms);
+		return 0;
+	}
 	if (sscanf(text, "sync %u", &ms) == 1)
 		return paxos_machine_sync(load->table.machine, msecs_to_jiffies(ms));
 	hrtimer_cancel(&load->timer);
+	if (sscanf(text, "reload %u", &extra) == 1)
+		return reload(load, seq_file_single_net(file->private_data), extra);
 	if (sscanf(text, "%hhu %u %u %u", &load->update.writer, &load->left, &load->per_tick,
 		   &load->bytes) != 4 || load->bytes < sizeof(load->update))
 		return -EINVAL;

@@ -259,7 +259,7 @@ static bool learn(struct driver *driver)
 	entry = drivers_entry(node->sim, sm->next, &length);
 	if (!sm_apply(sm, entry, length))
 		return false;
-	if (!sm->restoring && drivers.hooks.applied)
+	if (!sm->restoring && !sm->offset && drivers.hooks.applied)
 		drivers.hooks.applied(driver);
 	return true;
 }
@@ -298,6 +298,11 @@ static void run(struct driver *driver)
 
 /* ---- the API ---- */
 
+static bool must_pause(struct sm *sm)
+{
+	return !(sm_mix(sm->updates.nonce + sm->offset) % 8);
+}
+
 /* drivers_watch() must have seen the node, which need not be running. */
 void driver_open(struct driver *driver, const struct paxos_machine_ops *ops, void *ctx)
 {
@@ -308,6 +313,7 @@ void driver_open(struct driver *driver, const struct paxos_machine_ops *ops, voi
 		abort();
 	sm_init(driver->sm, ops, ctx, sim_random(driver->node->sim), ring,
 		ring + PAXOS_QUEUE_BYTES);
+	driver->sm->must_pause = must_pause;
 	driver->told = driver->sm->shared.info;
 	driver_wake(driver);
 }

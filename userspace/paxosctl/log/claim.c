@@ -7,6 +7,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include <paxos/application.h>
+
 #include "../application/guard.h"
 #include "../commands.h"
 #include "../cli/output.h"
@@ -46,7 +48,7 @@ void claims_print(const struct ipc_status *status)
 
 static void warn_overtaken(const char *name, uint64_t slot, uint64_t trimmed)
 {
-	if (slot < trimmed)
+	if (slot < trimmed && !paxos_is_machine(name))
 		warning("claim %s is at slot %" PRIu64 ", but the log is trimmed through slot %"
 			PRIu64 ": its application needs a newer snapshot", name, slot, trimmed);
 }

@@ -90,7 +90,8 @@ static int snapshot_installed_run(const struct args *args)
 COMMAND(trim, "trim", trim_run, CATEGORY_SPACE, "GROUP SLOT",
 	"discard the log through SLOT on this node", .example = "kv 5000", .options = trim_options,
 	.notes = "This cannot be undone, so save the application's state through SLOT first. On "
-		 "this node, only the claims of libpaxos and Redis prevent the trim.",
+		 "this node, only the claims of libpaxos and Redis prevent the trim. A kernel "
+		 "state machine first writes a checkpoint, and all nodes trim to that.",
 	.changes = true, .force = "discard slots that libpaxos or Redis has not saved");
 COMMAND(snapshot_installed, "snapshot-installed", snapshot_installed_run, CATEGORY_SPACE,
 	"GROUP SLOT", "resume learning after installing a snapshot through SLOT",
