@@ -83,24 +83,22 @@ static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, 
  *
  * Context: process, including pernet operations and notifiers under RTNL; may sleep.
  * Return: the machine, or an ERR_PTR(): -EINVAL: @group is not a valid name, or @ops is incomplete;
- * -EFBIG: @ops->state_max is too large; -EBUSY: the group has a machine; -ENOMEM; -ERESTARTSYS.
+ * -EFBIG: @ops->state_max is too large; -EBUSY: the group has a machine; -ENOMEM.
  */
 struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
 					 const struct paxos_machine_ops *ops, void *ctx)
 {
 	struct paxos_machine *machine;
-	int err;
+	int err = 0;
 
 	if (!net || !group || !paxos_name_valid(group) || !ops->name || !ops->state_max ||
 	    !ops->apply || !ops->save || !ops->restore)
 		return ERR_PTR(-EINVAL);
 	if (ops->state_max > (ops->parse ? SM_PART_BYTES : PAXOS_STATE_BYTES_MAX))
 		return ERR_PTR(-EFBIG);
-	/* The ids of batches must not repeat after a reboot. */
-	err = wait_for_random_bytes();
-	machine = err ? NULL : alloc_machine(ops, ctx);
+	machine = alloc_machine(ops, ctx);
 	if (!machine)
-		return ERR_PTR(err ?: -ENOMEM);
+		return ERR_PTR(-ENOMEM);
 	machine->net = net;
 	strscpy(machine->name, group, sizeof(machine->name));
 	spin_lock(&machines_lock);
