@@ -14,6 +14,7 @@ struct paxos_request {};
 #include "../../../kmod/engine/disktest.h"
 #include "../../../kmod/engine/reports.h"
 #include "../../../kmod/engine/retain.h"
+#include "../../../kmod/machine/view.h"
 
 struct paxos_claims {
 	struct paxos_super_claim durable[PAXOS_CLAIMS_MAX];
@@ -33,6 +34,9 @@ struct paxos_group {
 	struct {
 		struct paxos_hdr hdr;
 	} incoming[1];
+	struct {
+		struct sm_view view;
+	} link;
 	u64 now_us;
 	u32 election_ms;
 	u8 phase;
