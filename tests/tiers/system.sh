@@ -11,7 +11,7 @@ add_tier check speed 40 "A commit costs no more than the baseline allows."
 add_tier check outcomes 30 "Claims of health and safety are true under two seeded faults, with Redis
 	and with locks."
 add_tier lab upgrades 700 "A rolling upgrade from 0.2.0 under load, rollback and finalization. A
-	group mixed with 0.3.0 works under loss."
+	group mixed with 0.3.0 or 0.4.0 works under loss."
 add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
 	is rolled back; with LONG=1, all."
 add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on ext4 and XFS, and
@@ -108,7 +108,7 @@ tier_powercuts-mutants() {
 }
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
-tier_upgrades() { upgrade_from 7570b97 && upgrade_from 22fbbf82; }
+tier_upgrades() { upgrade_from 7570b97 && upgrade_from 22fbbf82 && upgrade_from 3465a736; }
 
 tier_upgrades-old() {
 	# shellcheck disable=SC2046 # no word with LONG=1
