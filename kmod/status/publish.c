@@ -15,7 +15,7 @@
 #include "publish.h"
 
 #define VIEW_US		5000u	/* a run rebuilds a view that is at least this old */
-#define LIGHT_VIEW_US	25000u	/* the same, if 1 to LIGHT_SLOTS slots were delivered since */
+#define LIGHT_VIEW_US	40000u	/* the same, if 1 to LIGHT_SLOTS slots were delivered since */
 #define LIGHT_SLOTS	16u
 
 /* Update the node's state, and the time at which it last changed. */
@@ -37,11 +37,13 @@ static void publish_state(struct paxos_group *group, struct paxos_published *pub
 static bool advance_view(struct paxos_group *group, struct paxos_published *published)
 {
 	u64 slots = published->view.delivered - published->viewed_slot;
-	u64 age_max_us = slots && slots <= LIGHT_SLOTS ? LIGHT_VIEW_US : VIEW_US;
+	u64 age_max_us = VIEW_US;
 
 	/* Under a light load, a run that delays no commit will follow soon. */
 	if (group->engine.committing && slots <= LIGHT_SLOTS)
 		age_max_us = PAXOS_PUBLISH_MAX_US;
+	else if ((slots || group->engine.announce) && slots <= LIGHT_SLOTS)
+		age_max_us = LIGHT_VIEW_US;
 	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
 	       group->now_us - published->viewed_us < age_max_us &&
 	       published->room == paxos_diagnose_room(group) &&

@@ -13,7 +13,7 @@
 struct paxos_group;
 
 /* After a partial update, the engine runs again by the time that the view is this old. */
-#define PAXOS_PUBLISH_MAX_US	32000u
+#define PAXOS_PUBLISH_MAX_US	50000u
 
 /*
  * The status snapshot.  paxos_publish() writes it under both @lock and the engine lock, so either

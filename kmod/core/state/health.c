@@ -205,11 +205,11 @@ static int reach_of(const struct paxos_replica *r, unsigned int i, u32 able, u32
 /*
  * The one test of whether a quorum remains.  Returns how many of the @able ones among @voters may
  * fail while a majority and a possible leader are left; negative if they cannot commit as it is.
+ * @linked is able_voters().
  */
-static int margin(const struct paxos_replica *r, u32 voters, u32 able)
+static int margin(const struct paxos_replica *r, u32 voters, u32 able, u32 linked)
 {
 	int need = paxos_count(voters) / 2 + 1, spare, leaders = 0;
-	u32 linked = able_voters(r);
 	unsigned int i;
 
 	able &= voters;
@@ -221,11 +221,11 @@ static int margin(const struct paxos_replica *r, u32 voters, u32 able)
 }
 
 /* During a membership change, the older configuration needs a majority too, but no leader. */
-static int window_margin(const struct paxos_replica *r, u32 able)
+static int window_margin(const struct paxos_replica *r, u32 able, u32 linked)
 {
 	const struct paxos_quorum *next = paxos_quorum_at(r, r->delivered + 1);
 	int older = (int)paxos_count(able & next->voters) - next->majority;
-	int newest = margin(r, r->newest.voters, able);
+	int newest = margin(r, r->newest.voters, able, linked);
 
 	return older < newest ? older : newest;
 }
@@ -236,9 +236,10 @@ static int window_margin(const struct paxos_replica *r, u32 able)
  */
 bool paxos_health_would_work(const struct paxos_replica *r, u32 voters, u32 among)
 {
-	bool full = window_margin(r, able_voters(r)) < 0;
+	u32 able = able_voters(r);
+	bool full = window_margin(r, able, able) < 0;
 
-	return margin(r, voters, able_among(r, among, full)) >= 0;
+	return margin(r, voters, able_among(r, among, full), able) >= 0;
 }
 
 /* Fill in @v's voting and failure tolerance fields. */
@@ -250,8 +251,8 @@ void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
 	for (i = 0; i < r->members; i++)
 		v->peer[i].can_vote = able & r->newest.voters & paxos_bit(i);
 	v->can_vote = v->peer[r->self].can_vote;
-	v->safe_to_stop = window_margin(r, able & ~paxos_bit(r->self)) >= 0;
-	v->tolerance = r->newest.voters ? window_margin(r, able) : 0;
+	v->safe_to_stop = window_margin(r, able & ~paxos_bit(r->self), able) >= 0;
+	v->tolerance = r->newest.voters ? window_margin(r, able, able) : 0;
 	/* The other voters may be connected only through this node. */
 	if (v->tolerance > 0 && !v->safe_to_stop)
 		v->tolerance = 0;

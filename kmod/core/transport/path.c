@@ -698,6 +698,8 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 	if (path && is_reliable(path) && hdr->type != PAXOS_ACK) {
 		paxos_inbox_arrived(&path->inbox, hdr->counter,
 				    !bulk && hdr->after & PAXOS_WIRE_ACK_LAZY, now_us);
+		/* Nothing may follow the reply to a heartbeat, so that must carry the ACK. */
+		path->inbox.lazy |= hdr->type == PAXOS_HEARTBEAT;
 		paths->overdue |= path->inbox.unreported == PAXOS_ACK_WORDS;
 	}
 	if (path && path->inbox.ack_us <= now_us)
