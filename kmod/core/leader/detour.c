@@ -38,10 +38,11 @@ static bool may_relay(const struct paxos_replica *r, unsigned int i, unsigned in
 {
 	bool blocked = r->detour.starved ||
 		       paxos_survey_link(r, leader).fault == PAXOS_LINK_SIZE_LIMIT;
+	bool justified = blocked || is_shortcut(r, i, leader);
 
-	return paxos_route_suits(r, i, blocked || r->detour.backoff) &&
+	return paxos_route_suits(r, i, justified || r->detour.backoff) &&
 	       r->peer[i].leader_ballot == r->leader_ballot &&
-	       (blocked || !paxos_survey_link(r, i).fault || is_shortcut(r, i, leader));
+	       (justified || !paxos_survey_link(r, i).fault);
 }
 
 /* The next relay in turn, which must be a shortcut unless @any is set; -1: there is none. */

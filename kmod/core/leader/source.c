@@ -61,16 +61,21 @@ static int pick_follower(const struct paxos_replica *r)
 	return count ? followers[rank % count] : -1;
 }
 
+static bool is_too_far(const struct paxos_replica *r, unsigned int i)
+{
+	return paxos_route_suits(r, i, true) && !paxos_route_suits(r, i, false);
+}
+
 /*
- * Avoid a source that lags, or leaves requests or slots overdue.  If it merely sends too slowly,
- * try the next follower, but not the leader, whose link the voters need.
+ * Avoid a source that lags, is too far, or leaves requests or slots overdue.  If it merely sends
+ * too slowly, try the next follower, but not the leader, whose link the voters need.
  */
 static void judge_source(struct paxos_replica *r, unsigned int source)
 {
 	u64 lag = paxos_health_lag(r, r->self);
 	struct paxos_source *s = &r->source;
 
-	if (paxos_health_lag(r, source) ||
+	if (paxos_health_lag(r, source) || is_too_far(r, source) ||
 	    (paxos_detour_overdue(r, source) && !paxos_paths_receiving(&r->paths, source))) {
 		s->shunned |= paxos_bit(source);
 		s->shunned_us = r->now_us;

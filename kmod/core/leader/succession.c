@@ -83,7 +83,9 @@ static bool suits_cause(const struct paxos_replica *r, unsigned int i, enum paxo
 	case PAXOS_CAUSE_STALLED:
 		return r->peer[i].summary.links + 1 >= r->newest.majority;
 	case PAXOS_CAUSE_PRIORITY:
+		/* New values wait while it catches up, so it may lack only the newest slots. */
 		return priority_of(r, i) > r->settings.priority && fit_since_us &&
+		       r->peer[i].commit + PAXOS_AHEAD >= r->pace.commit[PAXOS_PACE_STEPS - 1] &&
 		       r->now_us - fit_since_us >= paxos_settle_us(r);
 	default:
 		return true;

@@ -249,7 +249,7 @@ static void a_distant_follower_feeds_only_distant_learners(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[C].id);
 	KUNIT_EXPECT_EQ(test, replica(lab, F)->source.node, lab->node[B].id);
 	set_leader_rtt(lab, C, 80000);
-	pass(lab, 3 * timeout_ms(lab));
+	pass(lab, 6 * timeout_ms(lab));
 	propose(lab, "ends the quiet");
 	pass(lab, timeout_ms(lab));
 	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[B].id);

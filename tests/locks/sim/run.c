@@ -357,7 +357,8 @@ static void fail_leader(struct sim *sim)
 	run_for(sim, sim_between(sim, SECOND_US, 2 * SECOND_US));
 	leader = faults_leader(sim);
 	members = recover_members(sim) & ~id_bit(leader->id);
-	if (!is_healthy(sim) || !sim_quorum(sim, members))
+	if (!is_healthy(sim) || !sim_quorum(sim, members) ||
+	    !(members & history_newest(sim)->voters & shape_servers(sim)))
 		return;
 	for_each_node(i, members)
 		holders |= !!cluster.host[i].grants << i;
