@@ -301,7 +301,9 @@ int paxos_supers_commit(struct paxos_supers *supers)
 
 	supers->updated = true;
 	supers->draft.sequence = cpu_to_le64(le64_to_cpu(supers->now.sequence) + 1);
-	supers->error = write_copies(supers, &supers->draft, ~0u);
+	supers->error = write_copies(supers, &supers->now, supers->suspect) ?:
+			write_copies(supers, &supers->draft, ~0u);
+	supers->suspect = 0;
 	if (!supers->error)
 		supers->now = supers->draft;
 	return supers->error;
@@ -310,13 +312,14 @@ int paxos_supers_commit(struct paxos_supers *supers)
 /**
  * paxos_supers_test_read() - choose the copy that a disk test may rewrite
  * @supers: superblocks of a node that has started
- * @copy: receives the mask of that copy, or 0 if nothing may be written
+ * @copy: receives the mask of that copy
  *
  * A power cut may destroy the copy that is being written, so the other three must be intact.  If
  * all are, the choice is copy 0, with which an update begins too.  Nothing may be written if
  * something else seems to use the device.
  *
- * Return: 0, or the device's error if more than one copy is unreadable.
+ * Return: 0, the device's error if more than one copy is unreadable, or -EMEDIUMTYPE if nothing may
+ * be written.  The node could then not restart from this disk.
  */
 int paxos_supers_test_read(struct paxos_supers *supers, u32 *copy)
 {
@@ -325,23 +328,21 @@ int paxos_supers_test_read(struct paxos_supers *supers, u32 *copy)
 	u64 offset;
 	int err;
 
-	*copy = 0;
 	for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
 		offset = paxos_super_offset(i, supers->device->size);
 		err = paxos_device_read(supers->device, offset, supers->block, sizeof(*found));
 		if (err && ++unreadable > 1)
 			return err;
 		if (!err && is_taken_over(supers, found, i))
-			return 0;
+			return -EMEDIUMTYPE;
 		if (err || !paxos_super_valid(found, offset))
 			bad |= 1u << i;
 		else if (found->sequence != ours->sequence ||
 			 memcmp(found->session_tag, ours->session_tag, sizeof(ours->session_tag)))
-			return 0;
+			return -EMEDIUMTYPE;
 	}
-	if (!(bad & (bad - 1)))
-		*copy = bad ?: 1;
-	return 0;
+	*copy = bad ?: 1;
+	return bad & (bad - 1) ? -EMEDIUMTYPE : 0;
 }
 
 /* Rewrite @copy.  After a failure it counts as invalid, even if a cache shows it as intact. */

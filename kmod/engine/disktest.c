@@ -74,9 +74,12 @@ static void start_if_due(struct paxos_group *group)
 	if (group->now_us < test->ended_us + pause_us || test->queued || group->failed ||
 	    paxos_journal_busy(group->journal))
 		return;
-	/* A write to a frozen file system would keep the node from stopping until the thaw. */
+	/*
+	 * A write to a frozen file system would keep the node from stopping until the thaw.  A
+	 * backup may freeze all hosts at once, so a short freeze must not end their reads.
+	 */
 	if (paxos_backing_frozen(&group->backing)) {
-		test->frozen_us = test->frozen_us ?: group->now_us;
+		test->frozen_us = test->frozen_us ?: group->now_us + IDLE_US;
 		return;
 	}
 	test->frozen_us = 0;

@@ -13,7 +13,7 @@ struct paxos_disktest {
 	u64 durable;			/* the durable LSN at that time */
 	u64 worked_us;			/* a batch or a test has succeeded since this time */
 	u64 ended_us;			/* the same, but a failed test counts too */
-	u64 frozen_us;			/* a test has waited for a thaw since then; 0: none does */
+	u64 frozen_us;			/* a test awaits a thaw, and hangs from then; 0: none */
 	u64 waits_us;			/* how long the disk has not responded, batches aside */
 	int error;			/* of the last test, unless a batch has succeeded since */
 	bool wanted;			/* a peer has asked for a test since the last poll */

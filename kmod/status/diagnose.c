@@ -176,9 +176,14 @@ static void explain_test(const struct paxos_group *group, struct paxos_view *vie
 {
 	if (!group->disktest.error || !needs_disk(view))
 		return;
-	set_reason(view, PAXOS_REASON_DISK_FAILED,
-		   "a test of the idle disk failed, error %d; this node cannot vote until a write succeeds on %s",
-		   -group->disktest.error, paxos_journal_device(group->journal));
+	if (group->disktest.error == -EMEDIUMTYPE)
+		set_reason(view, PAXOS_REASON_DISK_FAILED,
+			   "a test of the idle disk found overwritten superblocks; this node could not restart from %s",
+			   paxos_journal_device(group->journal));
+	else
+		set_reason(view, PAXOS_REASON_DISK_FAILED,
+			   "a test of the idle disk failed, error %d; this node cannot vote until a write succeeds on %s",
+			   -group->disktest.error, paxos_journal_device(group->journal));
 	paxos_diagnose_cannot_vote(view, false);
 }
 

@@ -72,7 +72,8 @@ recovers_by_itself() {
 
 stops_while_frozen() {
 	local status
-	sleep 1 && fsfreeze --freeze /mnt && sleep 34 && state_is disk-hung && paxosctl -t 5 down kv
+	sleep 1 && fsfreeze --freeze /mnt && sleep 34 && paxosctl status kv --check &&
+		sleep 30 && state_is disk-hung && paxosctl -t 5 down kv
 	status=$?
 	fsfreeze --unfreeze /mnt && [ $status = 0 ] && start_on_file
 }

@@ -38,6 +38,12 @@ a_hung_claim_is_reported() {
 		is_known 3 disk-hung
 }
 
+an_overwritten_disk_is_found() {
+	dd if=/dev/zero of="$(raw_of 3)" bs=1M oflag=direct 2>/dev/null
+	user_waits 2 3
+	refuses 4 'overwritten superblocks' px 3 status kv --check
+}
+
 a_learner_asks_too() {
 	join_node 4 4 1 2 3 && px 1 member add kv 4 "$(address 4)" && sleep 3 && user_waits 4 5
 }
@@ -65,5 +71,6 @@ ok "the node fails its check" refuses 4 'test of the idle disk failed' px 2 stat
 heal 2
 heal 3
 ok "both recover with their disks" eval 'all_vote && values 2 1 && same_logs 5'
+ok "an overwritten disk does not pass the test" an_overwritten_disk_is_found
 begin "end of idle"
 ok "no kernel warning" no_warning
