@@ -8,8 +8,8 @@ add_tier check interfaces 170 "Exit status, errors and JSON of every paxosctl co
 add_tier check docs 115 "The commands in the guides work."
 add_tier check installed 65 "The installed examples and the Python binding work on the sandbox."
 add_tier check speed 40 "A commit costs no more than the baseline allows."
-add_tier check outcomes 30 "Claims of health and safety are true under two seeded faults, with Redis
-	and with locks."
+add_tier check outcomes 30 "Claims of health and safety are true under two seeded faults, with a state
+	machine under load and with an idle libpaxos program."
 add_tier lab upgrades 700 "A rolling upgrade from 0.2.0 under load, rollback and finalization. A
 	group mixed with 0.3.0 or 0.4.0 works under loss."
 add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
@@ -31,7 +31,7 @@ add_tier lab docs-applications 100 "The recovery procedures keep the data of lib
 	work in a lock group."
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
 add_tier lab outcomes-long 320 "More seeded faults of links, disks, files, clocks and processes,
-	with each kind of application. Size: 23 seeds; with LONG=1, 201."
+	in groups of many shapes, with each kind of application. Size: 19 seeds; with LONG=1, 204."
 add_tier packages,long procedures 850 "create, join, key rotate, resize, backup and recover lose
 	nothing on three hosts with systemd, under load. The example playbook works with Debian's
 	Ansible."
@@ -75,11 +75,11 @@ tier_alerts() { tests/system/alerts; }
 tier_boots() { tests/system/boots "$(modules stock)/paxos.ko"; }
 tier_bpftrace() { tests/system/bpftrace; }
 
-tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 7 30; }
+tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 34 556; }
 
 tier_outcomes-long() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run --faults $(sized "1-13 28 36 38 46 50 62 66 102 188" 1-200) 276
+	with_module stock tests/acceptance/operator/run --faults $(sized "1-14 185" 1-200) 206 224 242 276
 }
 
 tier_operator() {

@@ -31,10 +31,6 @@ class ManagedGroup(Group):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.used_ids = set()
-        self.closed = False  # clients send no requests
-
-    def client_hosts(self):
-        return [] if self.closed else super().client_hosts()
 
     def write_file(self, node, config=None):
         raise Failure("procedure", f"the file of {node} needs an edit")
@@ -215,7 +211,7 @@ def start_anew(group, survivor, command):
     require_unchanged(group, survivor, command)
     check(group)
     join(group)
-    join(group, not group.with_tie_breaker)
+    join(group, not group.tie_breakers)
 
 
 @contextlib.contextmanager

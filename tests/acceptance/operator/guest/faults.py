@@ -12,10 +12,10 @@ import time
 
 import network
 import service
-from library import JOURNAL_WRITES, write_ballast
+from library import BALLAST_BYTES, JOURNAL_WRITES, write_ballast
 from report import attempts, transcript
 
-APPLICATIONS = ("log", "libpaxos", "Redis", "locks")
+APPLICATIONS = ("log", "libpaxos", "Redis", "locks", "machine")
 PROGRAMS = ("libpaxos", "Redis")
 
 
@@ -23,7 +23,7 @@ PROGRAMS = ("libpaxos", "Redis")
 
 def damage_links(group, node, fault, directions=(1, -1)):
     """Damage either one link of the node or its whole port."""
-    others = [other.host for other in group.voters if other is not node]
+    others = [other.host for other in group.nodes if other is not node]
     others = group.rng.choice([others, [group.rng.choice(others)]])
     links = [(node.host, other)[::direction] for other in others for direction in directions]
     transcript.step(", ".join(f"{a.number}>{b.number}" for a, b in links) + f": {fault}")
@@ -32,6 +32,15 @@ def damage_links(group, node, fault, directions=(1, -1)):
 
 def cut_link(group, node):
     damage_links(group, node, network.CUT)
+
+
+def partition(group, node):
+    """Cut the node off, along with fewer than half of the other hosts."""
+    others = [other for other in group.nodes if other is not node]
+    side = [node, *group.rng.sample(others, group.rng.randrange((len(others) + 1) // 2))]
+    transcript.step("cut off: " + ", ".join(map(str, side)))
+    group.network.damage([(a.host, b.host) for a in group.nodes for b in group.nodes
+                          if (a in side) != (b in side)], network.CUT)
 
 
 def one_way_link(group, node):
@@ -44,6 +53,8 @@ def lossy_link(group, node):
 
 def size_limit(group, node):
     damage_links(group, node, network.SIZE_LIMIT)
+    if group.closed:  # paxos(4): an idle group notices this only once it has values to send
+        service.write_batch(group, node, 1, service.LARGE)
 
 
 def narrow_link(group, node):
@@ -138,6 +149,7 @@ def frozen_program(group, node):
 def busy_program(group, node):
     path = f"{node.host.kv.directory}.busy"
     os.mknod(path)
+    group.load.count(node.host, 0.3)  # an idle program would not enter apply()
     return lambda: os.unlink(path)
 
 
@@ -145,23 +157,36 @@ def stopped_node(group, node):
     group.stop(node)
 
 
+def add_ballast(group, node):
+    if group.with_machine:
+        return service.write_batch(group, node, 2, BALLAST_BYTES // 2)
+    return write_ballast(group.program(node))
+
+
 def fill_journals(group, share):
     """Write that share of a journal's capacity, unless the group stops accepting it."""
     left = int(share * JOURNAL_WRITES)
     for writer in service.servers(group):
         for _ in attempts(3) if left else ():
-            while left and not write_ballast(group.program(writer)):
+            while left and not add_ballast(group, writer):
                 left -= 1
             if not left:
                 return
 
 
-def long_absence(group, node):
-    """The node misses either less than a journal holds, or more."""
+def long_absence(group, *nodes):
+    """The nodes miss either less than a journal holds, or more."""
     before, after = group.rng.choice([(0.35, 0.55), (0.35, 0.55), (0, 1.2)])
     fill_journals(group, before)
-    group.stop(node)
+    for node in nodes:
+        group.stop(node)
     fill_journals(group, after)
+
+
+def absent_minority(group, node):
+    """As many hosts as the group tolerates have a long absence together."""
+    others = [other for other in group.voters if other is not node and other.serves]
+    long_absence(group, node, *group.rng.sample(others, max(group.tolerance() - 1, 0)))
 
 
 def foreign_claim(group, node):
@@ -176,13 +201,16 @@ def foreign_claim(group, node):
 # `harms` is the part of the host that is no longer expected to work: see Node.harmed.
 Row = collections.namedtuple("Row", "action weight harms applications",
                              defaults=(None, APPLICATIONS))
-FAULTS = [
+LINK_FAULTS = [
+    Row(partition, 3),
     Row(cut_link, 2),
     Row(one_way_link, 3),
     Row(lossy_link, 3),
     Row(size_limit, 4),
     Row(narrow_link, 3),
     Row(queued_link, 3),
+]
+HOST_FAULTS = [
     Row(hung_disk, 4, "disk"),
     Row(slow_disk, 2, "disk"),
     Row(failing_disk, 2, "disk"),
@@ -195,14 +223,17 @@ FAULTS = [
     Row(emptied_directory, 2, "program", PROGRAMS),
     Row(clock_forward, 1),
     # The timers of the Redis module stop when the clock is set back.
-    Row(clock_back, 1, None, ("log", "libpaxos", "locks")),
+    Row(clock_back, 1, None, ("log", "libpaxos", "locks", "machine")),
     Row(killed_program, 2, "program", PROGRAMS),
     Row(program_not_restarted, 3, "program", PROGRAMS),
     Row(frozen_program, 2, "program", PROGRAMS),
     Row(busy_program, 4, "program", ("libpaxos",)),
     Row(stopped_node, 3),
-    Row(long_absence, 3, None, PROGRAMS),
+    Row(long_absence, 3, None, (*PROGRAMS, "machine")),
     Row(foreign_claim, 2, None, PROGRAMS),
+]
+MINORITY_FAULTS = [  # for five voters or more
+    Row(absent_minority, 12, None, (*PROGRAMS, "machine")),
 ]
 
 

@@ -36,17 +36,20 @@ class Node:
 
 
 class Group:
-    def __init__(self, hosts, seed, application, with_tie_breaker, faulty=False):
+    def __init__(self, hosts, seed, application, tie_breakers, faulty=False):
         self.hosts, self.rng = hosts, random.Random(seed)
-        self.application, self.with_tie_breaker = application, with_tie_breaker
+        self.application, self.tie_breakers = application, tie_breakers
         self.with_redis = application == "Redis"
         self.with_library = application == "libpaxos"
         self.with_locks = application == "locks"
         self.with_machine = application == "machine"
         self.faulty = faulty  # this is a fault seed
+        self.closed = False   # the background clients send no requests
         self.network = Network()
         self.nodes = []      # includes removed nodes that have not been erased yet
-        self.voters = []
+        self.voters, self.learners = [], []
+        self.settings = {"locks": self.with_locks and "yes",
+                         "kernel": self.with_machine and "machine"}
         self.ids, self.key_numbers = itertools.count(1), itertools.count(1)
         self.cluster = f"00000000-0000-4000-8000-{seed % 10**12:012}"
         self.key, self.next_key, self.retain = self.new_key(), None, None
@@ -55,7 +58,7 @@ class Group:
         self.load = Load(seed, self.client_hosts, application, faulty)
 
     def client_hosts(self):
-        return [node.host for node in self.running()]
+        return [] if self.closed else [node.host for node in self.running()]
 
     def running(self):
         return [node for node in self.nodes if node.config]
@@ -67,6 +70,13 @@ class Group:
 
     def is_majority(self, count):
         return 2 * count > len(self.voters)
+
+    def tolerance(self):
+        """Without a fault, this many losses leave a majority and a voter that may lead."""
+        return min((len(self.voters) - 1) // 2, sum(node.serves for node in self.voters) - 1)
+
+    def refuses_single_copy(self):
+        return self.settings.get("single-copy") == "refuse"
 
     def pick(self, *excluded):
         return self.rng.choice([node for node in self.connected() if node not in excluded])
@@ -97,7 +107,7 @@ class Group:
     def config_for(self, node):
         peers = {peer.id: peer.host.address for peer in [*self.voters, node]}
         return Config(self.cluster, peers, self.key, self.next_key, self.retain,
-                      None if node.serves else "never", "yes" if self.with_locks else None)
+                      None if node.serves else "never", dict(self.settings))
 
     def write_file(self, node, config=None):
         config = config or self.config_for(node)
@@ -136,7 +146,8 @@ class Group:
 
     def create_voters(self, count):
         self.voters = [self.new_node() for _ in range(count)]
-        self.voters[-1].serves = not self.with_tie_breaker
+        for node in self.voters[count - self.tie_breakers:]:
+            node.serves = False
 
     def start(self, node, command="up", may_fail=False):
         started = self.apply_file(node, command, may_fail)
@@ -186,7 +197,7 @@ class Group:
                 members.discard(node.id)
             elif status["state"] in ("ok", "no-quorum"):
                 members &= {node.id, *(peer["id"] for peer in status["peers"] if peer["member"])}
-        removed = [node for node in self.nodes if node.id not in members]
+        removed = [node for node in self.nodes if node in self.voters and node.id not in members]
         for node in removed:
             self.voters.remove(node)
             self.erase(node)

@@ -16,25 +16,25 @@ from paxosctl import Paxosctl
 from redis import Redis
 from report import transcript
 
-HOSTS = 6
 DISK_BYTES = 17 << 20
 ELECTION_S = 0.5
 BLKZEROOUT = 0x127F
 
-# The contents of a configuration file. `peers` maps node ids to addresses.
-Config = collections.namedtuple("Config", "cluster peers key next_key retain leader locks")
+# The contents of a configuration file. `peers` maps node ids to addresses, and `others` the names
+# of further settings to their values.
+Config = collections.namedtuple("Config", "cluster peers key next_key retain leader others")
 
 
 def ip(*commands, prefix=()):
     subprocess.run([*prefix, "ip", "-batch", "-"], input="\n".join(commands).encode(), check=True)
 
 
-def create_hosts():
+def create_hosts(count):
     os.mkdir("/etc/paxos")
     subprocess.run(["insmod", "/paxos.ko"], check=True)
-    subprocess.run(["modprobe", "brd", f"rd_nr={HOSTS}", f"rd_size={DISK_BYTES >> 10}"], check=True)
+    subprocess.run(["modprobe", "brd", f"rd_nr={count}", f"rd_size={DISK_BYTES >> 10}"], check=True)
     ip("link add br0 up type bridge", "addr add 10.1.255.1/16 dev br0")  # for the clients
-    return [Host(number) for number in range(1, HOSTS + 1)]
+    return [Host(number) for number in range(1, count + 1)]
 
 
 def prepare_for_faults(hosts):
@@ -84,8 +84,8 @@ class Host:
         settings = {"cluster": config.cluster, "device": self.device,
                     "key_file": self.install_key(config.key),
                     "next_key_file": config.next_key and self.install_key(config.next_key),
-                    "retain": config.retain, "locks": config.locks,
-                    "leader": config.leader, "election": f"{ELECTION_S}s"}
+                    "retain": config.retain, "leader": config.leader,
+                    "election": f"{ELECTION_S}s", **config.others}
         lines = ["[group]", *(f"{name} = {value}" for name, value in settings.items() if value),
                  *(f"[peer {node}]\naddress = {at}" for node, at in config.peers.items())]
         with open(self.file, "w") as file:

@@ -130,6 +130,11 @@ class Load:
         """Make a client write now, so that its request races with the next command."""
         next(self.turns).wake()
 
+    def pace(self, pause_s=PAUSE_S):
+        for client in self.clients:
+            client.pause_s = pause_s
+            client.wake()
+
     @contextlib.contextmanager
     def paused(self):
         with contextlib.ExitStack() as stack:
@@ -159,7 +164,7 @@ class Client(threading.Thread):
         self.number, self.write, self.running_hosts = number, write, running_hosts
         self.rng = random.Random(2 * seed + number)
         self.asleep, self.busy = threading.Lock(), threading.Lock()
-        self.stopping, self.error = False, None
+        self.stopping, self.error, self.pause_s = False, None, PAUSE_S
 
     def wake(self):
         if self.asleep.locked():
@@ -171,6 +176,6 @@ class Client(threading.Thread):
                 with self.busy:
                     if hosts := self.running_hosts():
                         self.write(self.number, self.rng.choices(hosts, k=2))
-                self.asleep.acquire(timeout=PAUSE_S)
+                self.asleep.acquire(timeout=self.pause_s)
         except Exception as error:  # raised again in the main thread
             self.error = error

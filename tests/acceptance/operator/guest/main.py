@@ -12,6 +12,8 @@ from report import Failure, comment, transcript
 from scenario import Scenario
 from trial import Trial
 
+HOSTS = 6  # for procedures and commands
+
 
 def show_nodes(group):
     for node in group.running():
@@ -21,16 +23,18 @@ def show_nodes(group):
 
 def run(seeds, kind, steps, only, verbose, replay):
     gc.disable()  # collecting once per seed is enough, and cheaper
-    hosts, tally, failed = create_hosts(), collections.Counter(), False
-    number = 0
+    hosts, tally, failed = [], collections.Counter(), False
+    cases = (Scenario(hosts, seed, steps) if kind == "procedures" else
+             {"faults": Trial, "commands": Commands}[kind](hosts, seed) for seed in seeds)
+    cases = [(seed, case) for seed, case in zip(seeds, cases) if re.search(only, case.title)]
+    if not cases:
+        print(f"Bail out! No seed matches '{only}'")
+        sys.exit(1)
+    hosts += create_hosts(max(case.shape.size for _, case in cases) if kind == "faults" else HOSTS)
     if kind != "procedures":
         prepare_for_faults(hosts)
-    for seed in seeds:
-        case = (Scenario(hosts, seed, steps) if kind == "procedures" else
-                {"faults": Trial, "commands": Commands}[kind](hosts, seed))
-        if not re.search(only, case.title):
-            continue
-        number += 1
+    for number in range(1, len(cases) + 1):
+        seed, case = cases.pop(0)
         group, title = case.group, f"{number} - {case.title}"
         transcript.begin(verbose)
         try:
@@ -58,5 +62,5 @@ def run(seeds, kind, steps, only, verbose, replay):
             host.renumber(0)
         gc.collect()
     comment("steps: " + ", ".join(f"{name} {count}" for name, count in sorted(tally.items())))
-    print(f"1..{number}" if number else f"Bail out! No seed matches '{only}'")
-    sys.exit(failed or not number)
+    print(f"1..{number}")
+    sys.exit(failed)

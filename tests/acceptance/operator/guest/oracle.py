@@ -5,15 +5,20 @@ No check knows which fault was injected. The checks that require a host to work 
 hosts and links were left intact.
 """
 
+import contextlib
 import itertools
+import json
 import time
 
 import advice
 import service
+import table
 from library import JOURNAL_BYTES
+from paxosctl import EXIT_TIMEOUT
 from report import Failure, attempts, transcript
 
 BATCH = (8, 16000)  # the number and size of the values that measure the rate
+STALE_S = 4  # a ready machine "lags by a few election timeouts at most"
 
 
 def eventually(invariant, context, attempt):
@@ -50,23 +55,28 @@ def is_untouched(group, node):
             not any(node.host in link for link in group.network.faults))
 
 
-def is_intact_voter(node):
+def is_intact(group, node):
     if not node.config or node.harmed in ("disk", "journal"):
         return False
-    if node.harmed == "program" or node.claim is not None:  # its log cannot be trimmed
+    if (node.harmed == "program" or node.claim is not None or
+            (not node.serves and group.refuses_single_copy())):  # it may be unable to trim its log
         status = node.host.status()
         return status["disk"]["room"] == "ok" and not status["snapshot_needed"]
     return True
 
 
 def healthy_majority(group):
-    """Return the voters of all majorities whose nodes and mutual links are intact."""
-    intact, found = filter(is_intact_voter, group.voters), set()
-    for nodes in itertools.combinations(intact, len(group.voters) // 2 + 1):
-        links = itertools.permutations([node.host for node in nodes], 2)
-        if group.network.faults.keys().isdisjoint(links):
-            found.update(nodes)
-    return [node for node in group.voters if node in found]
+    """Return the voters of all majorities that have a server, and intact nodes and mutual links.
+
+    Include the intact learners that have intact links to such a majority.
+    """
+    voters, learners = ([node for node in nodes if is_intact(group, node)]
+                        for nodes in (group.voters, group.learners))
+    found = set()
+    for nodes in itertools.combinations(voters, len(group.voters) // 2 + 1):
+        if any(node.serves for node in nodes) and group.network.is_intact(nodes):
+            found.update(nodes, (one for one in learners if group.network.is_intact([one, *nodes])))
+    return [node for node in group.nodes if node in found]
 
 
 def healthy_servers(group):
@@ -74,6 +84,70 @@ def healthy_servers(group):
 
 
 # Checks that only observe
+
+def complaint(group):
+    """Return the first host's reason for not calling the group fully healthy, or None."""
+    # A program's only server is documented to make a group of several voters degraded.
+    first, *others = service.servers(group)
+    alone = group.program(first) and group.tie_breakers and not others
+    for node in group.nodes:
+        check = json.loads(node.host.paxosctl.run("status kv --check --strict").text)
+        if (not check["healthy"] or (check["degraded"] and not alone) or
+                check["tolerance"] != group.tolerance()):
+            return f"{node} reports: {node.host.paxosctl.text('status kv --check --strict')}"
+    return None
+
+
+def check_faultless(group):
+    if error := complaint(group):
+        raise Failure("no fault", error)
+
+
+def check_latency(group):
+    """Without a fault, a read does not wait for distant hosts that it does not need."""
+    leader = advice.find_node(group, group.nodes[0].host.status()["leader"])
+    trips_ms = {node: group.network.round_trip_ms(node.host, leader.host) for node in group.nodes}
+    quorum_ms = sorted(map(trips_ms.get, group.voters))[len(group.voters) // 2]
+
+    def attempt(node):
+        start, limit_ms = time.monotonic(), 30 + 4 * (trips_ms[node] + quorum_ms)
+        error = service.command(node, "barrier kv")
+        took_ms = 1000 * (time.monotonic() - start)
+        return error or (took_ms > limit_ms and
+                         f"a barrier takes {took_ms:.0f} ms, and the limit is {limit_ms} ms")
+
+    for node in group.nodes:
+        eventually("latency", node, lambda node=node: attempt(node))
+
+
+def check_quiet(group):
+    """After a quiet minute, a write does not reveal that a node was unable to vote."""
+    able = [node for node in group.running() if node.host.status()["can_vote"]]
+    if able:
+        service.use_log(group, able[0])
+        time.sleep(service.REQUEST_S)
+    for node in able:
+        if not (status := node.host.status())["can_vote"]:
+            raise Failure("health", f"after a quiet minute, {node} needed a write to find out: "
+                          f"{status.get('reason')}")
+
+
+@contextlib.contextmanager
+def watching_readiness(group):
+    """After the body, no machine may be ready while it lacks an old update."""
+    expected = dict(group.load.tables.acknowledged)
+    time.sleep(STALE_S)
+    yield
+    nodes, end = group.running(), time.monotonic() + 3
+    while nodes and time.monotonic() < end:
+        for node in list(nodes):
+            if not table.lacks(found := group.load.tables.read(node.host), expected):
+                nodes.remove(node)
+            elif found["ready"] == "1":
+                raise Failure("ready", f"{expected} were acknowledged {STALE_S} s ago, "
+                              f"but {node} has {found}")
+        time.sleep(0.1)
+
 
 def check_health(group):
     """Return the servers that claim health, all of which have been seen to work."""
@@ -119,10 +193,11 @@ def check_false_alarm(group, node, health):
 
 
 def check_rate(group):
-    """Each node of a healthy majority soon commits two batches in a row within the limit."""
-    commit_ms = 2 * group.network.delay_ms + max(node.host.disk.normal_ms for node in group.voters)
-    limit_s = 0.2 + 6 * commit_ms / 1000
-    for node in healthy_majority(group):
+    """Nodes of a healthy majority soon commit two batches in a row within the limit."""
+    positions_ms, nodes = group.network.hosts.values(), healthy_majority(group)
+    disk_ms = max(node.host.disk.normal_ms for node in group.nodes)
+    limit_s = 0.2 + 6 * (max(positions_ms) - min(positions_ms) + disk_ms) / 1000
+    for node in group.rng.sample(nodes, min(len(nodes), 3)):
         fast, end = 0, time.monotonic() + 15
         while fast < 2:
             start = time.monotonic()
@@ -157,12 +232,16 @@ def last_slot(group, node):
 def check_second_copy(group, tie_breaker):
     status = tie_breaker.host.status()
     last, declared = status["first"] - 1, status.get("single_copy")
-    if not last:
+    servers = [node for node in group.nodes if node.serves]
+    if not last or len(servers) < 2:
         return
-    first = 1 + min(last_slot(group, node) for node in group.voters if node.serves)
-    loss = f"the tie-breaker gave up the second copy of slots {first} to {last}"
+    needed = max(2, min((len(group.voters) + 1) // 2, len(servers)))
+    first = 1 + sorted(last_slot(group, node) for node in servers)[-needed]
+    loss = f"{tie_breaker} trimmed slots {first} to {last}, which fewer than {needed} servers have"
     if first > last:
         return
+    if group.refuses_single_copy():
+        raise Failure("durability", f"{loss}, despite single-copy = refuse")
     if not declared or declared["first"] > first or declared["last"] < last:
         raise Failure("durability", f"{loss}, but its single_copy is {declared}")
     if status["disk"]["used"] < JOURNAL_BYTES // 2:
@@ -182,12 +261,14 @@ def observe(group):
 # Checks that act on a claim
 
 def check_command(group, node, command):
+    """Return whether the command timed out, so that it may still take effect."""
     worked = healthy_servers(group)
-    accepted = not group.attempt(node, f"-t {service.REQUEST_S} {command}").code
+    code = group.attempt(node, f"-t {service.REQUEST_S} {command}").code
     time.sleep(1)
     removed = group.retire_removed()
-    if worked and (accepted or removed):
+    if worked and (not code or removed):
         require_any(group, "command", f"after {node} accepted '{command}'")
+    return code == EXIT_TIMEOUT
 
 
 def check_reboot(group, node, working):
@@ -213,11 +294,30 @@ def check_advice(group):
         require_each(group, healthy_servers(group), "advice", "after the advice was followed")
 
 
-def tolerance(group):
-    """Return the highest tolerance that any host reports."""
-    reported = {node.id: node.host.status()["tolerance"] for node in group.running()}
+def tolerance(group, changing):
+    """Return how many hosts may be destroyed, if all others are then repaired.
+
+    That is the highest tolerance that any host reports. Hosts that are merely out of order do not
+    reduce it, unless a tie-breaker reports too few copies or the membership may be `changing`.
+    """
+    statuses = [node.host.status() for node in group.running()]
+    reported = {status["node"]: status["tolerance"] for status in statuses}
     transcript.note(f"tolerance by node: {reported}")
-    return max(reported.values(), default=-1)
+    lost = sum(node.harmed in ("journal", "program") for node in group.nodes)
+    warned = changing or any(status.get("single_copy") for status in statuses)
+    return max(0, 0 if warned else group.tolerance() - lost, *reported.values())
+
+
+def by_importance(group):
+    """Sort the hosts: the longest logs first, then servers, voters, intact hosts and the leader."""
+    statuses = [node.host.status() for node in group.running()]
+    newest = max((status["chosen"] for status in statuses), default=0)
+    leaders = {status["leader"] for status in statuses}
+    time.sleep(0.5)  # all hosts that keep up get that slot
+    slots = {node.id: min(node.host.status()["chosen"], newest) for node in group.running()}
+    return sorted(group.nodes, reverse=True, key=lambda node: (
+        slots.get(node.id, 0), node.serves, node in group.voters, not node.harmed,
+        node.id in leaders))
 
 
 def check_data(group, context):

@@ -9,7 +9,7 @@ import subprocess
 
 from report import Failure
 
-EXIT_WITHDRAWN = 4
+EXIT_TIMEOUT, EXIT_WITHDRAWN = 3, 4
 HUNG_S = 120
 
 Result = collections.namedtuple("Result", "code text")

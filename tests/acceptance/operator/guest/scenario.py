@@ -54,7 +54,7 @@ NO_TIE_BREAKER = (procedures.grow, procedures.shrink, procedures.replace, proced
 
 
 def is_possible(group, step):
-    if group.with_tie_breaker and step.action in NO_TIE_BREAKER:
+    if group.tie_breakers and step.action in NO_TIE_BREAKER:
         return False
     if not step.fewest <= len(group.voters) <= step.most:
         return False
@@ -86,7 +86,7 @@ def run_while_away(group, action, away):
     action(group)
     invariants.check(group)
     # A tie-breaker cannot supply a snapshot, so its group needs both of the other voters.
-    may_fail = len(group.voters) > 2 and not group.with_tie_breaker
+    may_fail = len(group.voters) > 2 and not group.tie_breakers
     failed = group.pick() if group.rng.random() < 0.6 and may_fail else None
     if failed:
         group.stop(failed)
@@ -110,7 +110,7 @@ def finish_step(group):
 def run(group, steps, tally):
     rng = group.rng
     size, group.retain = rng.choice([1, 3, 3]), rng.choice([None, None, procedures.RETAIN])
-    size = 3 if group.with_tie_breaker else size
+    size = 3 if group.tie_breakers else size
     transcript.step(f"bootstrap, voters {size}, retain {group.retain}")
     procedures.bootstrap(group, size)
     finish_step(group)
@@ -139,7 +139,7 @@ class Scenario:
     def __init__(self, hosts, seed, steps):
         application = "Redis" if seed % 3 == 0 else "libpaxos" if seed % 6 == 1 else "log"
         self.group, self.steps = Group(hosts, seed, application, seed % 12 == 1), steps
-        self.title = f"seed {seed}, {application}" + ", tie-breaker" * self.group.with_tie_breaker
+        self.title = f"seed {seed}, {application}" + ", tie-breaker" * self.group.tie_breakers
 
     def run(self, tally):
         run(self.group, self.steps, tally)

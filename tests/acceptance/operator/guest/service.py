@@ -7,13 +7,16 @@ A function that sends requests returns None, or the first error.
 import contextlib
 import functools
 import json
+import time
 
 import invariants
+from host import ELECTION_S
 from library import write_ballast
-from report import Failure
+from report import Failure, transcript
 
 REQUEST_S = 4
 LARGE = 4000  # bytes: several datagrams
+SURGE_S, IN_FLIGHT = 1.3, 100
 
 
 def servers(group):
@@ -44,6 +47,8 @@ def health(group, node):
         claims["PAXOS.HEALTH"] = reply_of(node.host.redis, "PAXOS.HEALTH") == "OK"
     if node.serves and group.with_library:
         claims["paxos_info"] = "ready=1" in str(reply_of(node.host.kv, "INFO"))
+    if group.with_machine:
+        claims["paxos_machine_info"] = group.load.tables.read(node.host)["ready"] == "1"
     return claims
 
 
@@ -61,7 +66,7 @@ def command(node, line):
 def use_log(group, node):
     load, host = group.load, node.host
     if group.with_machine:
-        return load.tables.use(host, REQUEST_S)
+        return load.tables.use(host, 0, REQUEST_S) or load.tables.use(host, LARGE, REQUEST_S)
     if group.with_locks:
         return load.lock(host, host.paxosctl, REQUEST_S) or command(node, "locks kv")
     for size in (0, LARGE):
@@ -92,7 +97,28 @@ def write_batch(group, node, count, size):
     """Propose values at once, without recording them. A lock group takes one lock instead."""
     if group.with_locks:
         return group.load.lock(node.host, node.host.paxosctl, REQUEST_S)
+    if group.with_machine:
+        return group.load.tables.write(node.host, count, size, REQUEST_S)
     return command(node, f"propose kv --lines --file {file_of_values(count, size)}")
+
+
+@contextlib.contextmanager
+def saturated(group, node):
+    """Keep the disks busy for SURGE_S. The body runs after two election timeouts of that."""
+    transcript.note(f"{node} writes without a pause")
+    end = time.monotonic() + SURGE_S
+    with contextlib.ExitStack() as stack:
+        if group.with_locks:
+            group.load.pace(0)
+            stack.callback(group.load.pace)
+        elif group.with_machine:
+            group.load.tables.generate(node.host, int(100 * SURGE_S) * IN_FLIGHT, IN_FLIGHT, 64)
+        else:
+            line = f"-t 1 bench kv --clients {IN_FLIGHT} --size 8 --seconds {SURGE_S}"
+            stack.callback(node.host.paxosctl.spawn(line, None).communicate)
+        time.sleep(2 * ELECTION_S)
+        yield
+        time.sleep(max(0, end - time.monotonic()))
 
 
 def read_back(group, node):
