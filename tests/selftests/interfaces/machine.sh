@@ -62,8 +62,8 @@ ready_after_partition() {
 
 # The batch takes host 3 more than 20 s.
 lags_in_a_batch() {
-	tell_table 3 slow 20 && updated 1 1000 1000 && sleep 3 && table_has 3 ready=0 &&
-		refuses 4 'is not ready' px 3 status kv --check
+	synced 3 60000 && tell_table 3 slow 20 && updated 1 1000 1000 && sleep 3 &&
+		table_has 3 ready=0 && refuses 4 'is not ready' px 3 status kv --check
 }
 
 tries_version() { # bytes that its format adds
