@@ -99,9 +99,12 @@ void paxos_disktest_poll(struct paxos_group *group)
 	if (test->durable != group->durable || !test->polled_us) {
 		test->durable = group->durable;
 		test->worked_us = test->polled_us ?: group->now_us;
-		test->ended_us = group->now_us;
 		test->frozen_us = 0;
-		test->error = 0;
+		/* A batch does not repair overwritten superblocks. */
+		if (test->error != -EMEDIUMTYPE) {
+			test->ended_us = group->now_us;
+			test->error = 0;
+		}
 	}
 	test->polled_us = group->now_us;
 	start_if_due(group);

@@ -527,7 +527,7 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 		say(list, "check routes and packet filters between this node and the leader, in both directions");
 		break;
 	case PAXOS_REASON_DISK_FAILED:
-		say(list, "see dmesg and repair %s, but keep its contents; the node resumes when a test of the disk succeeds",
+		say(list, "see dmesg and repair %s, but keep its contents; the node resumes when a test of the disk succeeds; if its superblocks were overwritten, do not restart it, and see disk-failed in the troubleshooting guide",
 		    status->device);
 		say_restart(list, status, "if the device has to be attached or mounted again");
 		break;
