@@ -318,7 +318,7 @@ static void wait_for_writes(struct paxos_group *group)
  *
  * The freezer waits for a running end_work, which waits for this thread, and kthread_stop() does
  * not wake a frozen thread on all kernels.  The engine of a group that is ending therefore keeps
- * running.
+ * running.  If end_work begins just after this thread froze, that attempt to sleep can still fail.
  */
 static bool freeze(struct paxos_group *group, bool *slept)
 {
