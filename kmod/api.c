@@ -104,7 +104,8 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 	} else {
 		kref_get(&group->refs);
 		list_add_tail(&user->node, &pins->users);
-		pins->storage |= user->storage;
+		if (user->storage)
+			WRITE_ONCE(pins->storage, true);
 		if (user->exclusive)
 			pins->owner = user;
 	}

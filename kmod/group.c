@@ -338,7 +338,8 @@ static void begin_group(struct paxos_net *pn, struct paxos_group *group)
 	wake_up_process(group->thread);
 	/* From here on the group can be deleted; end_work waits for start_work. */
 	mutex_lock(&pn->lock);
-	WRITE_ONCE(group->ready, true);
+	/* Pairs with paxos_group_find(). */
+	smp_store_release(&group->ready, true);
 	mutex_unlock(&pn->lock);
 	paxos_machines_announce(group->net, group->name);
 	/* Let the engine send the GROUP_ADDED event. */
@@ -467,7 +468,7 @@ static void end_work(struct work_struct *work)
 	paxos_reports_close(group);
 
 	down_write(&group->readers);
-	group->gone = true;
+	WRITE_ONCE(group->gone, true);
 	up_write(&group->readers);
 	paxos_learners_close(group);
 	paxos_link_wake(&group->link);

@@ -62,7 +62,8 @@ struct paxos_group *paxos_group_find(struct net *net, const char *name)
 
 	rcu_read_lock();
 	hash_for_each_possible_rcu(names, group, by_name, hash)
-		if (READ_ONCE(group->ready) && READ_ONCE(group->net) == net &&
+		/* Pairs with begin_group(): the caller sees the log and the identity. */
+		if (smp_load_acquire(&group->ready) && READ_ONCE(group->net) == net &&
 		    !strcmp(group->name, name) && kref_get_unless_zero(&group->refs))
 			goto found;
 	group = NULL;

@@ -206,7 +206,7 @@ static noinline void take_incoming(struct paxos_queue *queue)
 void paxos_queue_take(struct paxos_queue *queue)
 {
 	/* The unlocked checks are safe, because a caller that races with them wakes the engine. */
-	if (!list_empty(&queue->incoming) || !list_empty(&queue->abandoned))
+	if (data_race(!list_empty(&queue->incoming) || !list_empty(&queue->abandoned)))
 		take_incoming(queue);
 }
 

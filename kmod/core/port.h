@@ -35,6 +35,9 @@ static inline unsigned int port_popcount(u32 mask)
 /* Keeps @pointer in a register.  GCC would otherwise recompute it from an index for each use. */
 #define port_keep(pointer)	OPTIMIZER_HIDE_VAR(pointer)
 
+/* Reads a @field that another thread may be writing. */
+#define port_read_once(field)	READ_ONCE(field)
+
 /* A core_check() has failed, which is a bug.  Warn once; only the affected group stops. */
 #define port_violated(text)	WARN_ONCE(1, "paxos: %s\n", text)
 
@@ -125,6 +128,7 @@ typedef __s64 s64;
 
 #define port_rare
 #define port_keep(pointer)	((void)(pointer))
+#define port_read_once(field)	(field)
 
 #define ARRAY_SIZE(a)	(sizeof(a) / sizeof((a)[0]))
 

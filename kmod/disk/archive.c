@@ -208,7 +208,8 @@ void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebu
 	struct paxos_rebuild *rebuild = &rebuilder->rebuild;
 
 	rebuilder->device = &journal->device;
-	rebuilder->ring = journal->ring;
+	/* Only @large can change, and it is set before any batch that needs it is written. */
+	rebuilder->ring = data_race(journal->ring);
 	rebuilder->ring.large &= bytes >= PAXOS_LARGE_BATCH_MAX;
 	rebuild->ring = &rebuilder->ring;
 	rebuild->read = read_for_rebuild;

@@ -108,7 +108,7 @@ static bool find_start(struct paxos_journal *journal, const struct paxos_mark *t
 	u32 i;
 
 	*start = (struct paxos_mark) {
-		.sequence = le64_to_cpu(journal->supers.now.start_sequence),
+		.sequence = le64_to_cpu(READ_ONCE(journal->supers.now.start_sequence)),
 	};
 	for (i = 0; i < marks->count; i++) {
 		spin_lock_irq(&marks->lock);
@@ -135,7 +135,7 @@ bool paxos_journal_trim_worthwhile(struct paxos_journal *journal, u64 slot, bool
 	       (all && journal->ring.size - used >= 3 * PAXOS_BATCH_MAX) ||
 	       (find_start(journal, &table, &start) &&
 		paxos_ring_distance(&journal->ring,
-				    le64_to_cpu(journal->supers.now.start_offset),
+				    le64_to_cpu(READ_ONCE(journal->supers.now.start_offset)),
 				    start.address) >= PAXOS_RING_WORTH);
 }
 

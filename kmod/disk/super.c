@@ -278,6 +278,21 @@ struct paxos_super *paxos_supers_draft(struct paxos_supers *supers)
 	return &supers->draft;
 }
 
+/*
+ * Other threads read single fields of @supers->now without a lock: with READ_ONCE() if the field
+ * can change.  A structure assignment could tear those, and would also write the constant ones.
+ */
+static void adopt_draft(struct paxos_supers *supers)
+{
+	const u64 *draft = (const void *)&supers->draft;
+	u64 *now = (void *)&supers->now;
+	u32 i;
+
+	for (i = 0; i < sizeof(supers->now) / sizeof(*now); i++)
+		if (now[i] != draft[i])
+			WRITE_ONCE(now[i], draft[i]);
+}
+
 /**
  * paxos_supers_commit() - write the draft
  * @supers: superblocks on which paxos_supers_draft() was called
@@ -305,7 +320,7 @@ int paxos_supers_commit(struct paxos_supers *supers)
 			write_copies(supers, &supers->draft, ~0u);
 	supers->suspect = 0;
 	if (!supers->error)
-		supers->now = supers->draft;
+		adopt_draft(supers);
 	return supers->error;
 }
 

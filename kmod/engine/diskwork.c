@@ -103,8 +103,10 @@ void paxos_diskwork_add_lost(struct paxos_diskwork *diskwork, u64 slot)
 	spin_lock(&diskwork->lock);
 	for (i = 0; i < diskwork->lost_count && diskwork->lost[i] != slot; i++)
 		;
-	if (i == diskwork->lost_count && i < PAXOS_LOST_MAX)
-		diskwork->lost[diskwork->lost_count++] = slot;
+	if (i == diskwork->lost_count && i < PAXOS_LOST_MAX) {
+		diskwork->lost[i] = slot;
+		WRITE_ONCE(diskwork->lost_count, i + 1);
+	}
 	spin_unlock(&diskwork->lock);
 }
 
@@ -295,7 +297,7 @@ void paxos_diskwork_forget(struct paxos_group *group)
 	struct paxos_diskwork *diskwork = &group->diskwork;
 
 	lockdep_assert_held(&group->lock);
-	if (diskwork->forget_state != PAXOS_WORK_IDLE)
+	if (READ_ONCE(diskwork->forget_state) != PAXOS_WORK_IDLE)
 		return;
 	/* Pairs with super_work(). */
 	smp_store_release(&diskwork->forget_state, PAXOS_WORK_QUEUED);

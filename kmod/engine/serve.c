@@ -73,7 +73,7 @@ static struct paxos_served *next_served(struct paxos_server *server)
 	served = list_first_entry_or_null(&server->outbox, struct paxos_served, node);
 	if (served) {
 		list_del(&served->node);
-		server->ready--;
+		WRITE_ONCE(server->ready, server->ready - 1);
 	}
 	spin_unlock(&server->lock);
 	if (served)
@@ -133,7 +133,7 @@ void paxos_server_stop(struct paxos_server *server)
 	struct paxos_served *served;
 
 	spin_lock(&server->lock);
-	server->stopping = true;
+	WRITE_ONCE(server->stopping, true);
 	spin_unlock(&server->lock);
 	wake_up(&server->room);
 	cancel_work_sync(&server->work);
@@ -194,7 +194,9 @@ static u64 build_learnt(struct paxos_group *group, struct paxos_served *served, 
 	int err;
 
 	paxos_writer_begin(&writer, served->body->data, PAXOS_MESSAGE_MAX);
-	for (; done < count && from + done <= delivered && !group->server.stopping; done++) {
+	for (; done < count && from + done <= delivered; done++) {
+		if (READ_ONCE(group->server.stopping))
+			break;
 		err = paxos_log_read(group->log, from + done, true, &chosen);
 		if (err == -EUCLEAN)
 			continue;
@@ -254,7 +256,7 @@ static void serve_slots(struct paxos_group *group, u32 member, const struct paxo
 	server->job[member].count = done && length < job->bytes ? job->count - done : 0;
 	server->job[member].bytes -= length;
 	if (!server->job[member].count)
-		server->finished |= BIT(member);
+		WRITE_ONCE(server->finished, server->finished | BIT(member));
 	spin_unlock(&server->lock);
 	paxos_engine_wake(group);
 }

@@ -172,7 +172,8 @@ static int acquire_ioctl(struct client *client, const void __user *user)
 	if (copy_from_user(&args, user, sizeof(args)))
 		return -EFAULT;
 	if (!may_acquire(client->space))
-		return READ_ONCE(client->space->machine.halted) ? -ESHUTDOWN : -EPERM;
+		/* A race with the halt only chooses between two errors. */
+		return data_race(client->space->machine.halted) ? -ESHUTDOWN : -EPERM;
 	fd = lock_holder_add(client->space, &args, &holder);
 	if (fd < 0)
 		return fd;

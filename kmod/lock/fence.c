@@ -76,11 +76,13 @@ static bool is_populated(const struct lock_fence *fence)
 		return true;
 	/* A lineage can end while its last process is still exiting in the cgroup. */
 	smp_rmb();
-	if (cgroup_is_populated(fence->cgroup))
+	/* The second reading makes up for a race with a move. */
+	if (data_race(cgroup_is_populated(fence->cgroup)))
 		return true;
 	/* Keeps the two readings apart. */
 	smp_rmb();
-	return cgroup_is_populated(fence->cgroup);
+	/* Likewise, the first makes up for a race here. */
+	return data_race(cgroup_is_populated(fence->cgroup));
 }
 
 /*
@@ -112,7 +114,7 @@ static void sweep(void)
 	lock_lineage_condemn_inner();
 	rcu_read_lock();
 	for_each_process_thread(process, thread)
-		if (!(thread->flags & PF_KTHREAD) &&
+		if (!(READ_ONCE(thread->flags) & PF_KTHREAD) &&
 		    (in_fenced_cgroup(thread, &spared) || lock_lineage_is_condemned(thread)))
 			send_sig(SIGKILL, thread, 1);
 	rcu_read_unlock();

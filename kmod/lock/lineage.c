@@ -135,7 +135,7 @@ static bool has_exiting_thread(const struct lock_lineage *lineage)
 	for_each_process(process)
 		if (has_mark_of(process, lineage))
 			for_each_thread(process, thread)
-				found |= thread->flags & PF_EXITING &&
+				found |= READ_ONCE(thread->flags) & PF_EXITING &&
 					 !READ_ONCE(thread->exit_state);
 	rcu_read_unlock();
 	return found;

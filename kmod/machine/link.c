@@ -103,7 +103,7 @@ static void update_view(struct paxos_group *group)
 	view->member[0].used = paxos_journal_used(group->journal);
 	for (i = 1; i < view->members; i++)
 		view_peer(group, &view->member[i]);
-	link->views++;
+	WRITE_ONCE(link->views, link->views + 1);
 	spin_unlock(&link->lock);
 }
 

@@ -236,7 +236,7 @@ void paxos_failover_on_probe(struct paxos_group *group, u16 node, u64 token)
 		goto unlock;
 	peer->turn = paxos_peer_source(peer);
 	peer->from[PAXOS_ADDRESS_SECOND] = *source;
-	peers->changed = true;
+	WRITE_ONCE(peers->changed, true);
 unlock:
 	spin_unlock(&peers->lock);
 }

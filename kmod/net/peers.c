@@ -114,7 +114,7 @@ void paxos_peers_use(struct paxos_group *group, struct paxos_peer_address *peer,
 {
 	lockdep_assert_held(&group->peers.lock);
 	peer->turn = source;
-	group->peers.changed = true;
+	WRITE_ONCE(group->peers.changed, true);
 	paxos_engine_wake(group);
 }
 
@@ -187,7 +187,7 @@ static void follow_interfaces(struct paxos_group *group, struct paxos_peer_addre
 		index = paxos_interface_follow(group->net, address->sin6_scope_id,
 					       peer->interface[i]);
 		if (index != address->sin6_scope_id)
-			group->peers.changed = true;
+			WRITE_ONCE(group->peers.changed, true);
 		address->sin6_scope_id = index;
 	}
 }
@@ -219,7 +219,7 @@ int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_addr
 		if (up && used.sa.sa_family)
 			keep_working(peer, &used);
 	}
-	peers->changed = true;
+	WRITE_ONCE(peers->changed, true);
 	spin_unlock(&peers->lock);
 	paxos_engine_wake(group);
 	return peer ? 0 : -ENOSPC;
@@ -239,7 +239,7 @@ int paxos_peers_unset(struct paxos_group *group, u16 node)
 		replace_given(peer, &no_address, &no_address);
 		peer->from[PAXOS_ADDRESS_PREVIOUS] = no_address;
 	}
-	peers->changed = true;
+	WRITE_ONCE(peers->changed, true);
 	spin_unlock(&peers->lock);
 	paxos_engine_wake(group);
 	return given ? 0 : -ENOENT;
@@ -320,7 +320,7 @@ void paxos_peers_configured(struct paxos_group *group)
 		peer->reported = PAXOS_REPORTED_NOTHING;
 	}
 	map_addresses(group);
-	peers->changed = true;
+	WRITE_ONCE(peers->changed, true);
 	spin_unlock(&peers->lock);
 }
 
@@ -391,7 +391,7 @@ void paxos_peers_introduced(struct paxos_group *group)
 	peer = find_or_add_peer(&group->peers, in->hdr.from);
 	if (peer && advance_order(&peer->introduced, in)) {
 		peer->from[PAXOS_ADDRESS_OBSERVED] = in->source;
-		group->peers.changed = true;
+		WRITE_ONCE(group->peers.changed, true);
 	}
 	spin_unlock(&group->peers.lock);
 	paxos_engine_wake(group);
@@ -421,7 +421,7 @@ void paxos_peers_poll(struct paxos_group *group)
 		follow_interfaces(group, peer);
 		if (peer->node && !is_up(&group->published.view, peer->node) &&
 		    group->now_us >= peer->followed_until_us && try_next_address(peer))
-			peers->changed = true;
+			WRITE_ONCE(peers->changed, true);
 	}
 	spin_unlock(&peers->lock);
 }
@@ -531,7 +531,7 @@ void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *c
 
 	lockdep_assert_held(&group->lock);
 	spin_lock(&peers->lock);
-	peers->changed = false;
+	WRITE_ONCE(peers->changed, false);
 	map_addresses(group);
 	find_changes(group, changes);
 	spin_unlock(&peers->lock);

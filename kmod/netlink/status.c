@@ -490,7 +490,8 @@ static bool put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	if (err == -ESTALE || err == PAXOS_BACKING_DELETED)
 		err = 0;
 	return (err && nla_put_u32(skb, PAXOS_STATUS_A_DISK_ERROR, -err)) ||
-	       put_u64(skb, PAXOS_STATUS_A_INCARNATION, le64_to_cpu(super->incarnation)) ||
+	       put_u64(skb, PAXOS_STATUS_A_INCARNATION,
+		       le64_to_cpu(READ_ONCE(super->incarnation))) ||
 	       put_u64(skb, PAXOS_STATUS_A_DELIVERED, paxos_log_delivered(group->log)) ||
 	       put_u64(skb, PAXOS_STATUS_A_FIRST, paxos_log_first(group->log)) ||
 	       nla_put_string(skb, PAXOS_STATUS_A_DEVICE,

@@ -52,7 +52,7 @@ static bool advance_view(struct paxos_group *group, struct paxos_published *publ
 
 static void publish_all(struct paxos_group *group, struct paxos_published *published)
 {
-	published->phase = group->phase;
+	WRITE_ONCE(published->phase, group->phase);
 	if (group->phase == PAXOS_PHASE_RUNNING) {
 		paxos_replica_view(group->replica, &published->view);
 		published->stalled_ms = paxos_progress_update(group, &published->view);

@@ -364,7 +364,7 @@ u64 paxos_ring_place(const struct paxos_ring *ring, u64 offset)
 /* The size in bytes of the largest batch that may begin at @address, from paxos_ring_place(). */
 u32 paxos_ring_span(const struct paxos_ring *ring, u64 address)
 {
-	if (!ring->large)
+	if (!port_read_once(ring->large))
 		return PAXOS_BATCH_MAX;
 	return port_min((u64)PAXOS_LARGE_BATCH_MAX, ring->offset + ring->size - address);
 }

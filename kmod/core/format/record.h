@@ -102,13 +102,13 @@ struct paxos_ring {
 /* The size of the largest batch that @ring may hold, in bytes. */
 static inline u32 paxos_ring_batch_max(const struct paxos_ring *ring)
 {
-	return ring->large ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
+	return port_read_once(ring->large) ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
 }
 
 /* The number of bytes that replay examines at each position in @ring. */
 static inline u32 paxos_ring_window(const struct paxos_ring *ring)
 {
-	return ring->large ? PAXOS_LARGE_WINDOW : PAXOS_REPLAY_WINDOW;
+	return port_read_once(ring->large) ? PAXOS_LARGE_WINDOW : PAXOS_REPLAY_WINDOW;
 }
 
 /* Return the distance in bytes from device offset @from to @to, wrapping at the ring's end. */

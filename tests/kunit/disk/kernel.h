@@ -92,6 +92,8 @@ struct completion {
 };
 
 #define READ_ONCE(from)			(from)
+/* These tests have one thread. */
+#define data_race(expression)		(expression)
 #define WRITE_ONCE(to, value)		((to) = (value))
 #define smp_load_acquire(from)		(*(from))
 #define smp_store_release(to, value)	(*(to) = (value))
