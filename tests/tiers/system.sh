@@ -108,7 +108,10 @@ tier_powercuts-mutants() {
 }
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
-tier_upgrades() { upgrade_from 7570b97 && upgrade_from 22fbbf82 && upgrade_from 3465a736; }
+tier_upgrades() {
+	upgrade_from 7570b97 && upgrade_from 22fbbf82 && upgrade_from 3465a736 &&
+		with_module stock tests/system/upgrade/machine
+}
 
 tier_upgrades-old() {
 	# shellcheck disable=SC2046 # no word with LONG=1
