@@ -79,7 +79,6 @@ static int check_journal(const struct conf *conf, const struct ipc_status *statu
 				 conf->add.device);
 	/* A disk that is known to be faulty has to be stopped for its repair. */
 	if (status->disk_error || status->reason_code == PAXOS_REASON_DISK_HUNG ||
-	    status->reason_code == PAXOS_REASON_DISK_FAILED ||
 	    status->state == PAXOS_STATE_STARTING ||
 	    !device_is_overwritten(conf->add.device, status->cluster, status->node,
 				   status->incarnation))
