@@ -83,7 +83,8 @@ larger_checkpoint() {
 
 trim_needs_checkpoint() {
 	local first
-	first=$(field 1 first) && rmmod paxos_table && refuses 3 'timed out' checkpoint 1 -t 2 &&
+	first=$(field 1 first) && rmmod paxos_table &&
+		refuses 3 'node 2 has not confirmed the trim' checkpoint 1 -t 2 &&
 		is "$first" field 1 first && load_table && tables_agree 1 2 3
 }
 

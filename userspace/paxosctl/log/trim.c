@@ -4,6 +4,7 @@
  * snapshots tells the node.  The first gives room back, the second lets a node
  * learn on that was behind every peer's trim point.
  */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -27,6 +28,19 @@ static const struct option_row trim_options[] = {
 	{ 0 },
 };
 
+/* A state machine's trim is meant for all members, but waits only for the reachable ones. */
+static void warn_of_untrimmed(struct ipc *ipc, const char *group, uint64_t slot)
+{
+	struct ipc_status status;
+
+	if (ipc_status(ipc, group, &status) || status.kernel != PAXOS_KERNEL_MACHINE)
+		return;
+	for (unsigned int i = 0; i < status.peers; i++)
+		if (status.peer[i].member && status.peer[i].trim < slot)
+			warning("node %u has not confirmed the trim, so it may still restore an older checkpoint; see its status, then repeat this command",
+				status.peer[i].node);
+}
+
 static int trim_run(const struct args *args)
 {
 	struct ipc_result result;
@@ -43,6 +57,8 @@ static int trim_run(const struct args *args)
 		return code;
 	error = ipc_trim(ipc, queued.group, slot, args_has(args, "all"), queued.timeout_ms);
 	code = queued_end(&queued, error, &result);
+	if (!code || code == queued_status(ETIMEDOUT))
+		warn_of_untrimmed(ipc, queued.group, slot);
 	if (code)
 		return code;
 	if (settings.json)
