@@ -463,7 +463,8 @@ void lock_fence_close(struct lock_fence *fence)
 	if (fence->kill)
 		fput(fence->kill);
 	if (fence->cgroup)
-		cgroup_put(fence->cgroup);
+		/* css_put() tests a constant flag, in a word that an rmdir may be changing. */
+		data_race((cgroup_put(fence->cgroup), 0));
 }
 
 static int start_sweeper(void)
