@@ -27,7 +27,7 @@ on_nodes() {
 
 still_works() { is ok at 1 lockcalls attach && lock 1 -w "$patience" kv x -- true; }
 
-device_is_deleted() { modprobe tun && raw 1 lockcalls netdev; }
+device_is_deleted() { modprobe tun && raw 1 lockcalls netdev && raw 1 lockcalls late; }
 
 fuzzing() { on_nodes 1 lockcalls fuzz "${seed:-1}" $((rounds / 4)) && still_works; }
 

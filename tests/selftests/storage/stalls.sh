@@ -54,6 +54,15 @@ ok "the node reports that it cannot vote" cannot_vote 3 disk-hung
 dmsetup resume disk3
 ok "it recovers with its disk" same_logs 3
 
+stop_awaits_the_write() {
+	dmsetup suspend disk3 && values 1 1 && comes_true 10 is disk-hung field 3 reason_code || return
+	px 3 -t 60 group del kv &
+	sleep 5
+	kill -0 $! && dmsetup resume disk3 && wait $! && start_node 3 3 && same_logs 3
+}
+
+ok "a stop waits for the write in flight, and the node restarts" stop_awaits_the_write
+
 # Resizing a queue freezes it until its requests have completed, and this read does not.
 freeze_the_queue() {
 	modprobe loop && anew 3 && lead 1 && stop_node 3 && losetup /dev/loop7 "$(disk_of 3)" &&

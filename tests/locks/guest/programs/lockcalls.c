@@ -11,6 +11,7 @@
  *	lockcalls get NAME			print the table's health, count, tokens or a counter
  *	lockcalls arguments			invalid calls fail with the documented errors
  *	lockcalls netdev			a fence deletes its supervisor's tun device
+ *	lockcalls late				also one that is added after the fence has fired
  *	lockcalls fuzz SEED ROUNDS		random calls fail only with documented errors
  */
 #include <grp.h>
@@ -323,6 +324,26 @@ static int check_netdev(int cgroup)
 	return !!failures;
 }
 
+/* The supervisor was too slow: the fence has fired before it learns of the device. */
+static int check_late_netdev(int cgroup)
+{
+	unsigned int late = add_tun("late"), ms = 1;
+	int device = lockdev_select();
+	struct paxos_lock_acquire request = lockdev_request(device, cgroup, "late");
+
+	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "acquire");
+	expect(PAXOS_LOCK_HELD, lockdev_outcome(device).state, "outcome");
+	must(write(must(open("cgroup.procs", O_WRONLY), "cgroup.procs"), "0", 1), "move");
+	must(lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed");
+	while (lockdev_status(device).state != PAXOS_LOCK_FENCED)
+		usleep(1000);
+	expect(0, lockdev_call(device, PAXOS_LOCK_NETDEV, &late), "late device");
+	for (int tries = 0; if_nametoindex("late") && tries < 1000; tries++)
+		usleep(10000);
+	expect(0, if_nametoindex("late"), "index of the late device");
+	return !!failures;
+}
+
 /* Fuzzing */
 
 static bool is_documented(int result)
@@ -429,6 +450,11 @@ int main(int argc, char **argv)
 		return puts(result_name(acquire_here(argv[2] ?: ""))) < 0;
 	if (!strcmp(mode, "get") && argc == 3)
 		return print_field(argv[2]);
+	if (!strcmp(mode, "late")) {
+		pid_t child = lockdev_fork(&cgroup);
+
+		return child ? lockdev_wait(child) : check_late_netdev(cgroup);
+	}
 	if (!strcmp(mode, "arguments") || !strcmp(mode, "netdev")) {
 		pid_t child = lockdev_fork(&cgroup);
 
@@ -438,5 +464,5 @@ int main(int argc, char **argv)
 	}
 	if (!strcmp(mode, "fuzz") && argc == 4)
 		return fuzz(atoi(argv[2]), atoi(argv[3]));
-	errx(2, "usage: lockcalls attach|detach|select|acquire|get|arguments|netdev|fuzz ...");
+	errx(2, "usage: lockcalls attach|detach|select|acquire|get|arguments|netdev|late|fuzz ...");
 }
