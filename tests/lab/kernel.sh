@@ -12,6 +12,7 @@
 #				the cloud kernel of that release; its headers and toolchain
 #				are in a chroot (see chroot.sh)
 #	kernel.sh debug		built from linux-source with debug-kernel.config
+#	kernel.sh kcsan		the same with kcsan-kernel.config, for KCSAN and gcov in modules
 #	kernel.sh clang		only headers: those of linux-source, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
 #
@@ -28,7 +29,6 @@ set -euo pipefail
 lab=$(cd "$(dirname "$0")" && pwd)
 . "$lab/cache.sh"
 . "$lab/packages.sh"
-config=$lab/debug-kernel.config
 tarball=$(printf '%s\n' /usr/src/linux-source-*.tar.* | sort -V | tail -n 1)
 system=$(os_release ID)-$(os_release VERSION_CODENAME)
 
@@ -128,7 +128,7 @@ make_running() { # final release
 stock() { cached "stock-$system-$1${2:+-$2}" make_stock "$@"; }
 
 # What tinyconfig plus our options gave must be what we asked for.
-check_config() { # .config
+check_config() { # .config options
 	local line option value missing=()
 	while read -r line; do
 		option=${line%%=*} value=${line#*=}
@@ -137,9 +137,8 @@ check_config() { # .config
 		else
 			grep -qxF "$line" "$1" || missing+=("$line")
 		fi
-	done < <(grep '^CONFIG_' "$config")
-	[ ${#missing[@]} = 0 ] ||
-		die "these options of debug-kernel.config did not take effect:" "${missing[@]}"
+	done <"$2"
+	[ ${#missing[@]} = 0 ] || die "these options did not take effect:" "${missing[@]}"
 }
 
 # All that building an external module needs, and no more (as `make bindeb-pkg`).
@@ -158,21 +157,27 @@ progress() { # of a build, whose output is stdin
 	awk '/^  CC / && ++files % 250 == 0 { print "kernel.sh: " files " files compiled"; fflush() }' >&2
 }
 
-make_debug() { # final
-	local release tree=$work/linux
+# The last setting of each option counts.
+options_of() { # debug|kcsan
+	grep -h '^CONFIG_' "$lab"/{debug,"$1"}-kernel.config | tac | sort -s -u -t= -k1,1
+}
 
-	say "building the debug kernel: this takes 10 to 20 minutes on two cores, and is then cached"
+make_built() { # final, debug|kcsan, make's arguments...
+	local release tree=$work/linux config=$work/options
+
+	say "building the $2 kernel: this takes 10 to 20 minutes on two cores, and is then cached"
 	mkdir "$tree" "$work/out"
 	tar -xf "$tarball" -C "$tree" --strip-components=1
+	options_of "$2" >"$config"
 	{
 		make -C "$tree" tinyconfig
 		(cd "$tree" && scripts/kconfig/merge_config.sh -m .config "$config")
 		make -C "$tree" olddefconfig
 	} >"$work/log" 2>&1 || die "cannot configure: $(tail -n 5 "$work/log")"
-	check_config "$tree/.config"
-	nice make -C "$tree" -j"$(nproc)" bzImage modules 2>&1 | tee "$work/log" | progress || {
-		cp "$work/log" "$cache/debug-build.log"
-		die "the build failed, see $cache/debug-build.log:" \
+	check_config "$tree/.config" "$config"
+	nice make -C "$tree" -j"$(nproc)" "${@:3}" bzImage modules 2>&1 | tee "$work/log" | progress || {
+		cp "$work/log" "$cache/$2-build.log"
+		die "the build failed, see $cache/$2-build.log:" \
 		    "$(grep -m 3 -iE 'error|not found' "$work/log")"
 	}
 	release=$(make -s -C "$tree" kernelrelease)
@@ -183,6 +188,12 @@ make_debug() { # final
 	copy_headers "$tree" "$work/out/build"
 	cp "$tree/.config" "$work/out/config"
 	write_env "$work/out" "$1/vmlinuz" "$release" "$1/lib/modules/$release" "$1/build"
+}
+
+built() { # debug|kcsan, make's arguments...
+	local key
+	key=$({ options_of "$1"; echo "$@"; source_version; } | sha256sum)
+	cached "$1-${key:0:16}" make_built "$@"
 }
 
 # The stock kernel's options and symbols, which suffice to build a module but not to load it.
@@ -216,6 +227,9 @@ source_version() {
 [[ $cache != *[[:space:]:,]* ]] ||
 	die "kbuild cannot work in '$cache'; set XDG_CACHE_HOME to a path without spaces, colons or commas"
 
+# lab/coverage runs the usual tiers on the only kernel that has gcov.
+[[ -z ${PAXOS_LAB_COVERAGE-} || ! ${1-} =~ ^(stock|debug)$ ]] || set -- kcsan
+
 case "${1-}" in
 stock)
 	case $(distribution) in
@@ -232,8 +246,13 @@ stock-oldest)
 stock-bullseye | stock-trixie | stock-trixie-backports | stock-sid)
 	stock_of "${1#stock-}" ;;
 debug)
-	key=$({ cat "$config"; source_version; } | sha256sum)
-	cached "debug-${key:0:16}" make_debug ;;
+	built debug ;;
+kcsan)
+	# Only external modules get watchpoints.  The kernel itself reports its barriers and locks
+	# to KCSAN, except for arch/, whose boot code and vDSO cannot call it.
+	# shellcheck disable=SC2016 # make expands it
+	built kcsan KCSAN_SANITIZE=n \
+		'KCSAN_INSTRUMENT_BARRIERS=$(if $(filter arch/% kernel/kcsan,$(obj)),n,y)' ;;
 clang)
 	version=$(source_version)
 	stock=$("$0" stock)

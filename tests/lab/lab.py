@@ -40,6 +40,7 @@ import network
 from common import HERE, MAX_GUESTS, LabError, tool
 
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "paxos-lab"
+COVERAGE = os.environ.get("PAXOS_LAB_COVERAGE")
 
 BOOT_TIMEOUT_S = 240
 RUN_TIMEOUT_S = 120
@@ -193,6 +194,15 @@ class Guest:
                 if size == len(self.console()):
                     break
             raise LabError(f"the kernel of guest {self.number} reported a problem:\n" + self.tail())
+
+    def save_coverage(self, directory):
+        """Store an archive of the modules' gcov counters for lab/coverage."""
+        try:
+            # The files in debugfs have size 0, so tar needs copies.
+            data = self.lab.must(self.number, "cp -a /sys/kernel/debug/gcov /tmp && cd /tmp/gcov && tar c . | base64")
+            pathlib.Path(directory, f"{self.lab.dir.name}-{self.number}.tar").write_bytes(base64.b64decode(data))
+        except (LabError, ValueError) as error:
+            print(f"guest {self.number} gave no coverage: {error}", file=sys.stderr)
 
     def console(self):
         return (self.dir / "console").read_bytes()
@@ -494,6 +504,8 @@ class Lab:
     def stop(self):
         """End everything; the lab is gone after this."""
         for guest in self.guests.values():
+            if COVERAGE and guest.alive():
+                guest.save_coverage(COVERAGE)
             guest.kill()
         self.network.remove()
         shutil.rmtree(self.dir, ignore_errors=True)

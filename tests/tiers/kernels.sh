@@ -6,6 +6,8 @@
 add_tier kernels stock-sid 1800 "Debian unstable: the selftest parts of make check and of the tiers
 	guards and recovery, and the lock selftests."
 add_tier kernels kunit 950 "The core's unit tests on the debug kernel."
+add_tier kernels kcsan 900 "KCSAN reports no data race while all kinds of users run at once on four
+	CPUs, and it reports a planted one. Size: 5 minutes; with LONG=1, 30."
 add_tier kernels stock-rt 600 "Debian 12 with PREEMPT_RT, on two CPUs: the cluster tests and the
 	quick lock selftests."
 add_tier kernels stock-arm64 600 "Debian 12 for arm64: the cluster tests."
@@ -70,6 +72,30 @@ tier_stock-bullseye() {
 tier_stock-rt() {
 	cluster_tests_on stock-rt --cpus 2 && lock_tests_on stock-rt --cpus 2 &&
 		in_guest stock-rt full 600 locks-realtime --cpus 2
+}
+
+# With one thread, QEMU switches to the next CPU whenever KCSAN waits at a watchpoint.  The others
+# therefore run during every watchpoint, however few cores the host has.
+races() { # seconds, kernel arguments
+	PAXOS_LAB_ACCEL=${PAXOS_LAB_ACCEL:-tcg,thread=single} in_guest kcsan full $(($1 + 1800)) races \
+		--cpus 4 --append "seconds=$1 tsc=reliable kcsan.skip_watch=500 kcsan.udelay_task=8 ${2-}"
+}
+
+finds_planted_race() {
+	local module output verdict=ok
+	module=$(modules kcsan tests/system/data-race.mutant) || return
+	# shellcheck disable=SC2317 # in_guest calls this modules()
+	if output=$(modules() { echo "$module"; } && races 600 2>&1) ||
+		[[ $output != *'BUG: KCSAN: data-race'*paxos_publish* ]]; then
+		verdict="not ok"
+		echo "# ${output//$'\n'/$'\n'# }"
+	fi
+	echo "$verdict - KCSAN reports a planted race"
+}
+
+# These arguments let the round finish, so that it prints all of its reports.
+tier_kcsan() {
+	races "$(sized 300 1800)" "panic_on_warn=0 loglevel=3 log_buf_len=16M" && finds_planted_race
 }
 
 # Emulation cannot lose a wake-up, so check the code of a function that inlines paxos_engine_wake().

@@ -46,7 +46,9 @@ changed() {
 unencrypted_cluster() { format_disks 3 && security=--insecure start_cluster 3; }
 
 network_up 5
-if [ "$size" != small ]; then
+if ! modprobe -q act_pedit; then
+	skip "a value whose words change places on the way is seen" "this kernel cannot edit packets"
+elif [ "$size" != small ]; then
 	ok "three nodes without a key" unencrypted_cluster
 	ok "a value whose words change places on the way is seen, and sent again" changed
 	ok "stop the nodes without a key" stop_cluster 3

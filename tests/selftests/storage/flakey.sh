@@ -253,7 +253,9 @@ pool_down() { dmsetup remove --retry thin && dmsetup remove --retry pool && dmse
 
 . ./devices.sh
 network_up 5
-if [ "$size" != small ]; then
+if ! modprobe -q dm-thin-pool; then
+	skip "a disk of an overcommitted pool" "this kernel has no thin provisioning"
+elif [ "$size" != small ]; then
 	ok "a disk of an overcommitted pool" overcommitted
 	ok "it has no room: that is not called a full journal" no_room_is_no_full_journal
 	ok "take the pool away" pool_down
