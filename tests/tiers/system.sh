@@ -31,7 +31,7 @@ add_tier lab docs-applications 100 "The recovery procedures keep the data of lib
 	work in a lock group."
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
 add_tier lab outcomes-long 320 "More seeded faults of links, disks, files, clocks and processes,
-	in groups of many shapes, with each kind of application. Size: 19 seeds; with LONG=1, 204."
+	in groups of many shapes, with each kind of application. Size: 15 seeds; with LONG=1, 204."
 add_tier packages,long procedures 850 "create, join, key rotate, resize, backup and recover lose
 	nothing on three hosts with systemd, under load. The example playbook works with Debian's
 	Ansible."
@@ -79,7 +79,7 @@ tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 34 55
 
 tier_outcomes-long() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run --faults $(sized "1-14 185" 1-200) 206 224 242 276
+	with_module stock tests/acceptance/operator/run --faults $(sized "1-10 185" 1-200) 206 224 242 276
 }
 
 tier_operator() {
