@@ -910,8 +910,8 @@ static void bear(const struct load *l)
 	if (load->hangs) {
 		ok(rate >= full * 9 / 10, "a hung disk holds nobody up");
 	} else if (load->lags) {
-		ok(paxos_health_lags(node[0].r, 2), "the slow node is reported");
 		ok(measure() && node[2].r->moved_us + 500000 > now_ns / 1000, "it keeps learning");
+		ok(paxos_health_lag(node[0].r, 2), "the slow node is reported");
 	} else if (load->trails) {
 		ok(2 * port_min(node[1].r->commit, node[2].r->commit) >= node[0].r->commit,
 		   "the slower follower learns at least half as fast");

@@ -126,7 +126,7 @@ static void pass(struct node *client, u32 values)
 
 	for (; sim->now_us < until_us; step(sim))
 		for (; values && sim->model.pending < 2 * PAXOS_WINDOW &&
-		       node_has_room(client, CALL_VALUE); values--)
+		     node_has_room(client, CALL_VALUE); values--)
 			workload_one(sim, client->index, 0);
 	for (i = 0; i < sim->nodes; i++)
 		trim_if_due(sim->node[i]);
@@ -214,7 +214,7 @@ static void survive_outage(struct sim *sim)
 		pass(client, 40);
 	for_each_node(i, run.gave_up)
 		if (!decide(sim->node[i]).single_copy)
-			sim_fail(sim, "copies: n%u does not report the copy that it gave up", i + 1);
+			sim_fail(sim, "copies: n%u gave up a copy without a report", i + 1);
 	for_each_node(i, up & ~shape_servers(sim)) {
 		node_crash(sim->node[i], "to be restarted");
 		start(sim->node[i]);
