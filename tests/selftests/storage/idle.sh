@@ -40,7 +40,7 @@ a_hung_claim_is_reported() {
 
 an_overwritten_disk_is_found() {
 	dd if=/dev/zero of="$(raw_of 3)" bs=1M oflag=direct 2>/dev/null
-	user_waits 2 3
+	px 2 -t 3 wait kv safe-to-stop
 	values 1 1 && sleep 1 && refuses 4 'overwritten superblocks' px 3 status kv --check
 }
 
