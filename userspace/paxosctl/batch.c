@@ -95,15 +95,13 @@ static int read_command(struct batch *batch)
 	}
 }
 
-static int run_lines(FILE *file, const char *path)
+static int run_lines(FILE *file, const char *path, bool keep_going)
 {
 	struct batch batch = { .file = file, .command = must(malloc(COMMAND_BYTES_MAX + 1)) };
 	struct settings outer = settings;
-	bool keep_going = settings.force;
 	char context[PATH_MAX + 16];
 	int code = EXIT_DONE;
 
-	outer.force = false;
 	outer.batch_on_stdin = file == stdin && !isatty(STDIN_FILENO);
 	while (!batch.ended && (keep_going || !code)) {
 		int status;
@@ -121,7 +119,7 @@ static int run_lines(FILE *file, const char *path)
 	return code;
 }
 
-int batch_run(const char *path)
+int batch_run(const char *path, bool keep_going)
 {
 	bool standard = !strcmp(path, "-");
 	FILE *file = standard ? stdin : fopen(path, "re");
@@ -130,7 +128,7 @@ int batch_run(const char *path)
 	if (!file)
 		return fail(errno == ENOENT ? EXIT_MISSING : EXIT_USAGE, "cannot open %s: %s",
 			    path, strerror(errno));
-	code = run_lines(file, standard ? "standard input" : path);
+	code = run_lines(file, standard ? "standard input" : path, keep_going);
 	if (!standard)
 		fclose(file);
 	return code;

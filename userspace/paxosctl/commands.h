@@ -30,6 +30,6 @@ const struct command *command_at(size_t at);
 /* Runs one command line; @argv[0] is skipped. */
 int command_line(int argc, char **argv, bool in_batch);
 /* The command lines of @path, or of standard input if that is "-". */
-int batch_run(const char *path);
+int batch_run(const char *path, bool keep_going);
 
 #endif

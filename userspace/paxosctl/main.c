@@ -300,7 +300,7 @@ int command_line(int argc, char **argv, bool in_batch)
 		return fail(EXIT_USAGE, "--batch takes its commands from the file, not '%s'",
 			    args.command->name);
 	if (args.batch)
-		return batch_run(args.batch);
+		return batch_run(args.batch, args.force);
 	code = args.command->run(&args);
 	return args.command->changes ? output_flush_done(code) : code;
 }

@@ -27,12 +27,14 @@ int layout_write(int fd, const struct layout *layout, struct progress *progress)
 	return writing == FAIL ? -EIO : super_write(fd, layout);
 }
 
+static bool overwrite;
+
 static bool format_gives(const char *path, uint64_t size, int wanted, const char *text)
 {
 	int code;
 
 	capture();
-	code = format_disk(path, &one_voter, size);
+	code = format_disk(path, &one_voter, size, overwrite);
 	release();
 	if (code == wanted && strstr(printed, text))
 		return true;
@@ -107,12 +109,12 @@ static void test_existing_files(void)
 	       "nor is data at the end of a sparse file");
 	tap_ok(make_file("old", (17 << 20) - 100, 0) && format_gives("old", 0, EXIT_DONE, "") &&
 	       is_private_node("old", 17 << 20), "a file of zeroes keeps its size, in whole blocks");
-	settings.force = true;
+	overwrite = true;
 	tap_ok(format_gives("old", 18 << 20, EXIT_DONE, "") &&
 	       is_private_node("old", (18 << 20) + OVERHEAD), "--force overwrites and extends");
 	tap_ok(!flock(fd, LOCK_SH) && format_gives("new", 0, EXIT_REFUSED, "is in use"),
 	       "but not a file that is in use");
-	settings.force = false;
+	overwrite = false;
 	close(fd);
 	tap_ok(!device_same("new", "old") && device_same("new", "./new"), "files differ by inode");
 }

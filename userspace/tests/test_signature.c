@@ -85,7 +85,7 @@ static int start(const char *device)
 
 static int format(const char *device)
 {
-	return format_disk(device, &layout, 0);
+	return format_disk(device, &layout, 0, false);
 }
 
 static int salvage(const char *device)

@@ -322,12 +322,14 @@ static void remove_files(const char *pattern)
 	globfree(&found);
 }
 
+static bool forced;
+
 /* up with this file, and the option of that name. */
 static int run_with(const char *text, const char *option)
 {
 	FILE *file = fopen(path, "w");
 	char *word[] = { path };
-	struct args args = { .command = &up_command, .count = 1, .word = word };
+	struct args args = { .command = &up_command, .count = 1, .word = word, .force = forced };
 	int code;
 
 	for_each_row(up_command.options)
@@ -521,10 +523,10 @@ static void test_keys(void)
 	code = reload_keys("insecure = yes\n", "a", NULL);
 	holds(code == EXIT_REFUSED && has_keys(1, false, 0) && strstr(printed, "kv.conf:4: "), code,
 	      "a file of before does not open the group");
-	settings.force = true;
+	forced = true;
 	code = reload_keys("insecure = yes\n", "a", NULL);
 	holds(!code && has_keys(0, true, 1), code, "but by force");
-	settings.force = false;
+	forced = false;
 	kernel.up = false;
 	snprintf(text, sizeof(text), SEALED "key_file = %s/b\n", folder);
 	code = run(text, false);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Refuses commands that could lose the state of an application, unless --force is given.
+ * Refuses commands that could lose the state of an application.  With --force, they skip this.
  *
  * A claim moves shortly after a snapshot is saved, and peers learn of it later still.  So a command
  * is refused only if the objection lasts for a moment.
@@ -75,7 +75,7 @@ static int run_guard(const struct queued *queued, struct guard *guard)
 	uint64_t end_us = now_us() + PATIENCE_MS * 1000ull;
 	struct ipc_status status;
 
-	for (; !settings.force; usleep(POLL_MS * 1000)) {
+	for (;; usleep(POLL_MS * 1000)) {
 		int error = ipc_status(queued->ipc, queued->group, &status);
 		bool patient = now_us() < end_us && !queued_is_over(queued);
 
@@ -107,7 +107,7 @@ int guard_discard(const struct queued *queued, uint64_t slot)
 	return run_guard(queued, &(struct guard) { .check = check_discard, .slot = slot });
 }
 
-int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot)
+int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot, bool force)
 {
 	struct ipc_status status;
 
@@ -119,7 +119,7 @@ int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot
 	if (status.kernel == PAXOS_KERNEL_MACHINE)
 		return fail(EXIT_REFUSED, "group %s runs a kernel state machine, whose trims ignore claims: to keep its state, use paxosctl backup",
 			    queued->group);
-	if (settings.force || !slot || !paxos_is_application(name))
+	if (force || !slot || !paxos_is_application(name))
 		return EXIT_DONE;
 	for (unsigned int i = 0; i < status.claims; i++)
 		if (!strcmp(status.claim[i].name, name) && slot <= status.claim[i].slot)

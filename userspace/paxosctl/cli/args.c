@@ -33,14 +33,14 @@ const struct option_row global_options[] = {
 	{ "brief", NULL, "print minimal output for scripts", 'b', AS_FLAG(brief) },
 	{ "timeout", "SECONDS", "set the maximum time to wait", 't',
 	  AS_TIME(timeout_ms, 1, PAXOS_TIMEOUT_MAX_MS) },
-	{ "force", NULL, "override the command's safety check; in a batch, continue after errors",
-	  'f', AS_FLAG(force) },
 	{ "idempotent", NULL, "succeed if the change is already in effect; propose ignores this",
 	  AS_FLAG(idempotent) },
 	{ "color", "auto|always|never", "choose when to use color", .implied = "always",
 	  AS_CHOICE(color, COLOR_AUTO, COLOR_ALWAYS, COLOR_NEVER) },
 #undef OPTIONS_OF
 #define OPTIONS_OF struct args
+	{ "force", NULL, "override the command's safety check; in a batch, continue after errors",
+	  'f', AS_FLAG(force), .in_args = true },
 	{ "batch", "FILE|-", "run one command per line", 'B', AS_TEXT(batch), .in_args = true },
 	{ "help", NULL, "show this help, or that of COMMAND", 'h', AS_FLAG(help), .in_args = true },
 	{ "version", NULL, "show the version", 'V', AS_FLAG(version), .in_args = true },

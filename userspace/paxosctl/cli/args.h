@@ -52,6 +52,7 @@ struct args {
 	} option[ARGS_OPTIONS_MAX];
 	const char *batch;		/* --batch FILE */
 	bool in_batch;
+	bool force;			/* pass it only to the checks that its help names */
 	bool help;
 	bool version;
 };

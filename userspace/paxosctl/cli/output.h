@@ -22,7 +22,6 @@ struct settings {
 	bool json;
 	bool pretty;
 	bool brief;
-	bool force;
 	bool idempotent;	/* a command whose goal already holds succeeds */
 	bool batch_on_stdin;	/* standard input holds the commands, so it has no values */
 	enum color_mode color;

@@ -26,6 +26,7 @@ struct backup {
 	struct queued queued;
 	struct ipc_status status;
 	const char *path;
+	bool force;		/* a failed barrier is accepted */
 	bool complete;		/* a barrier gave the slot that the copy must reach */
 	uint64_t first;		/* the node's first slot before that barrier */
 	struct target target;
@@ -76,7 +77,7 @@ static int find_goal(struct backup *backup)
 	error = queued_await(&barrier, error, &result);
 	backup->complete = !error && !result.error;
 	backup->copy.through = backup->complete ? result.slot : backup->status.durable;
-	if (backup->complete || (!error && settings.force))
+	if (backup->complete || (!error && backup->force))
 		return EXIT_DONE;
 	outer = output_context("other hosts may have newer values, so only --force takes a backup here: ");
 	error = queued_judge(&barrier, error, &result);
@@ -216,7 +217,7 @@ static int report(const struct backup *backup)
 			   backup->complete ? "" : "; any later values are not in it");
 }
 
-int backup_journal(const char *group, const char *file)
+int backup_journal(const char *group, const char *file, bool force)
 {
 	int code = EXIT_DONE;
 	struct ipc *ipc = ipc_get(&code);
@@ -227,6 +228,7 @@ int backup_journal(const char *group, const char *file)
 	step_reset();
 	backup = must(calloc(1, sizeof(*backup)));
 	backup->path = file;
+	backup->force = force;
 	backup->target = (struct target) { .directory = -1, .fd = -1 };
 	backup->from.image.fd = -1;
 	queued_start(&backup->queued, ipc, group, WAIT_MS);

@@ -29,6 +29,7 @@ _Static_assert(LAYOUT_VOTERS_MAX == PAXOS_VOTERS_MAX, "as many voters as the ker
 struct format {
 	const char *device;
 	bool cluster_new;
+	bool overwrite;
 	uint64_t size;		/* bound of the ring; 0: none */
 	struct layout layout;
 };
@@ -174,9 +175,9 @@ static int format_block_device(struct format *format)
 	if (code)
 		return code;
 	code = device_check_unzoned(format->device, fd) ?: size_ring(format);
-	if (!code && !settings.force)
+	if (!code && !format->overwrite)
 		code = device_check_aligned(format->device, fd);
-	if (!code && !settings.force)
+	if (!code && !format->overwrite)
 		code = device_check_empty(format->device, fd, format->layout.device_size);
 	else if (!code)
 		code = device_wipe_signatures(format->device, fd);
@@ -203,14 +204,14 @@ static int format_file(struct format *format)
 
 	if (code)
 		return code;
-	if (!settings.force)
+	if (!format->overwrite)
 		code = check_file_empty(&file);
 	if (!code)
 		code = backing_allocate(&file, format->size);
 	format->layout.device_size = file.size;
 	if (!code)
 		code = size_ring(format);
-	if (!code && settings.force)
+	if (!code && format->overwrite)
 		code = device_wipe_signatures(file.path, file.fd);
 	if (!code)
 		code = write_layout(format, file.fd);
@@ -228,9 +229,11 @@ static int format_device(struct format *format)
 	return format_block_device(format);
 }
 
-int format_disk(const char *device, const struct layout *layout, uint64_t size)
+int format_disk(const char *device, const struct layout *layout, uint64_t size, bool overwrite)
 {
-	struct format format = { .device = device, .size = size, .layout = *layout };
+	struct format format = {
+		.device = device, .overwrite = overwrite, .size = size, .layout = *layout,
+	};
 
 	return format_device(&format);
 }
@@ -264,7 +267,7 @@ static bool adopt_existing(struct format *format)
 
 static int format_run(const struct args *args)
 {
-	struct format format = { 0 };
+	struct format format = { .overwrite = args->force };
 	int code = args_words(args, 1, 1) ?: args_store(args, &format);
 
 	if (!code)

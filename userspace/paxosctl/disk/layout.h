@@ -29,11 +29,11 @@ struct layout {
  */
 bool layout_add_voter(struct layout *layout, uint16_t node);
 /*
- * Make @device, unless it holds anything or --force is given, what cluster, node and
+ * Make @device, unless it holds anything and @overwrite is false, what cluster, node and
  * voters of @layout say, or have it join.  An exit status; the error has been printed.
  * @size limits the ring unless it is 0.
  */
-int format_disk(const char *device, const struct layout *layout, uint64_t size);
+int format_disk(const char *device, const struct layout *layout, uint64_t size, bool overwrite);
 /* How @disk departs from @layout, to follow "was formatted"; NULL: the node is the same. */
 const char *layout_mismatch(const struct layout *layout, const struct device_label *disk);
 

@@ -8,6 +8,6 @@
 extern const struct command resize_command, recover_command;
 
 /* paxosctl backup GROUP FILE.  Returns an exit status. */
-int backup_journal(const char *group, const char *file);
+int backup_journal(const char *group, const char *file, bool force);
 
 #endif

@@ -277,7 +277,7 @@ static int check_group(struct recovery *recovery)
 			 !examine(&recovery->seen, conf->device) && !recovery->seen.backup_of &&
 			 recovery->seen.outcome <= OUTCOME_FORGOTTEN;
 
-	if (!code && (recovery->running || (can_start && settings.force)))
+	if (!code && (recovery->running || (can_start && recovery->request.force)))
 		code = check_lost(recovery);
 	if (code)
 		return code;
@@ -304,7 +304,7 @@ static int salvage(struct recovery *recovery)
 
 	if (code)
 		return code;
-	if (!settings.force)
+	if (!recovery->request.force)
 		warn_of_applications(&recovery->conf);
 	request->preview = true;
 	code = salvage_disks(recovery->args, *request);
@@ -333,7 +333,7 @@ static int adopt(struct recovery *recovery)
 			    "%s is an earlier salvage through slot %" PRIu64 ", but %s now has slots through %"
 			    PRIu64 ": give --to a blank device or a new file", recovery->path, last,
 			    conf->device, old->delivered);
-	if (!code && !settings.force)
+	if (!code && !recovery->request.force)
 		code = fail(EXIT_REFUSED,
 			    "%s is already salvaged, and values that it lacks will be lost: to continue from it, add --force",
 			    recovery->path);
@@ -478,6 +478,7 @@ static int recover_run(const struct args *args)
 		request->source[request->sources++] = args->word[i];
 	code = code ?: args_store(args, request) ?: conf_read(args->word[0], conf);
 	recovery->args = args;
+	request->force = args->force;
 	recovery->path = request->target ?: conf->device;
 	request->result = json_object();
 	code = code ?: edit_check_path(recovery->path) ?: edit_lock(conf->path, &lock);

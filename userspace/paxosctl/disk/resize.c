@@ -29,6 +29,7 @@ struct resize {
 	struct conf conf;
 	const char *path;		/* where the journal is to be */
 	uint64_t size;			/* --size; 0: not given */
+	bool force;
 	struct ipc_status status;
 	bool running;
 	bool stopped;			/* by this command */
@@ -105,7 +106,7 @@ static int stop_safely(struct resize *resize)
 
 	if (code || !resize->running)
 		return code;
-	if (!settings.force && !is_stalled_by_space(&resize->status)) {
+	if (!resize->force && !is_stalled_by_space(&resize->status)) {
 		const char *outer = output_context("the node must restart, and only --force accepts an outage: ");
 
 		step_wait("wait", "waiting until the node is safe to stop");
@@ -245,7 +246,7 @@ static int open_destination(struct resize *resize)
 	if (code)
 		return code;
 	code = device_check_unzoned(to->path, to->fd) ?:
-	       (settings.force ? EXIT_DONE : device_check_aligned(to->path, to->fd)) ?:
+	       (resize->force ? EXIT_DONE : device_check_aligned(to->path, to->fd)) ?:
 	       choose_size(resize, to->size) ?: check_destination(resize, to->fd, to->size);
 	if (code)
 		close(to->fd);
@@ -386,6 +387,7 @@ static int resize_run(const struct args *args)
 	int lock, code = args_words(args, 1, 2) ?: args_store(args, resize);
 
 	step_reset();
+	resize->force = args->force;
 	resize->from.image.fd = -1;
 	resize->path = args->count > 1 ? args->word[1] : conf->device;
 	code = code ?: conf_read(args->word[0], conf) ?: edit_check_path(resize->path) ?:
@@ -405,4 +407,4 @@ COMMAND(resize, "resize", resize_run, CATEGORY_SPACE, "GROUP [DEVICE]",
 	.options = resize_options, .changes = true,
 	.notes = "The node keeps its id and its log. It is stopped once that is safe, and is "
 		 "running when the command ends. DEVICE is a blank block device or a new file.",
-	.force = "stop the node even if the group needs it");
+	.force = "stop the node even if the group needs it, and accept a misaligned DEVICE");

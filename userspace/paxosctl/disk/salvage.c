@@ -282,7 +282,7 @@ static int salvage_in_place(struct inspection *seen, const struct salvage_reques
 	if (!code)
 		code = check(seen);
 	if (!code && !is_sole_voter(seen))
-		code = !settings.force ? warn(seen) : request->preview ? EXIT_DONE : salvage(seen);
+		code = !request->force ? warn(seen) : request->preview ? EXIT_DONE : salvage(seen);
 	if (!code)
 		report(seen, NULL, request);
 	return code;
@@ -312,7 +312,7 @@ static int check_plan(const struct merge *merge, const struct salvage_request *r
 
 	if (!merge->last)
 		return fail(EXIT_REFUSED, "no slot is readable, so there is no log to salvage");
-	if (settings.force && (request->skip_missing || !incomplete))
+	if (request->force && (request->skip_missing || !incomplete))
 		return EXIT_DONE;
 	print_plan(merge);
 	if (merge->unconfirmed && !request->skip_missing)
@@ -418,7 +418,7 @@ int salvage_disks(const struct args *args, struct salvage_request request)
 static int salvage_run(const struct args *args)
 {
 	struct salvage_request request = { .source[0] = args->count ? args->word[0] : NULL,
-					   .sources = 1 };
+					   .sources = 1, .force = args->force };
 	char device[PAXOS_DEVICE_PATH_MAX + 1];
 
 	return args_words(args, 1, 1) ?: args_store(args, &request) ?:

@@ -13,7 +13,7 @@ struct salvage_request {
 	const char *source[1 + SALVAGE_WORDS_MAX + ARGS_OPTIONS_MAX];
 	unsigned int sources;
 	const char *target;	/* NULL: salvage in place */
-	bool latest, skip_missing;
+	bool latest, skip_missing, force;
 	bool preview;		/* only make the checks; the disks may be in use */
 	json_t *result;		/* if set, gets the losses, and only they are printed */
 };

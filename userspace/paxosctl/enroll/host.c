@@ -62,6 +62,7 @@ int host_run(const struct args *args, int least, int most, int (*run)(struct hos
 	int code = args_words(args, 1 + least, 1 + most) ?: args_store(args, host);
 
 	step_reset();
+	host->force = args->force;
 	if (!code)
 		code = conf_locate(args->word[0], &host->conf) ?: parse_hosts(host, args);
 	if (!code)

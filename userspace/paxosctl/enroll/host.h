@@ -15,6 +15,7 @@ struct host {
 	const char *device, *key_file, *gid, *address;
 	uint64_t size, retain;
 	uint8_t kind;			/* enum kind */
+	bool force;			/* the device may be erased */
 	bool tie_breaker;
 	const char *tie_breaker_host;	/* create */
 	const char *replace;		/* join, as is the next */

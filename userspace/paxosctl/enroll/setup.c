@@ -50,7 +50,7 @@ int host_check_erase(const struct host *host, const char *why)
 	    (!host_holds(host, status.cluster) || status.node != host->disk.node))
 		return fail(EXIT_REFUSED, "node %u of group %s runs on %s, but %s does not hold it: correct --device, or stop that node if its disk is lost",
 			    status.node, status.group, status.device, device);
-	if (!host->disk.node || settings.force)
+	if (!host->disk.node || host->force)
 		return EXIT_DONE;
 	if (host_owns_disk(host) && inspect_is_unused(device))
 		return device_check_not_reused(device);
@@ -256,7 +256,6 @@ static int default_size(const char *device, uint64_t *size)
 int host_format(struct host *host, const struct layout *layout, uint64_t size)
 {
 	const char *device = host->conf.add.device;
-	bool force = settings.force;
 	int code = host->size ? EXIT_DONE : default_size(device, &size);
 
 	if (!code && !strncmp(device, marker_directory(), strlen(marker_directory())))
@@ -264,9 +263,7 @@ int host_format(struct host *host, const struct layout *layout, uint64_t size)
 	if (code)
 		return code;
 	step("format", "formatting %s for node %u", device, layout->node);
-	settings.force |= host->erased;
-	code = format_disk(device, layout, host->size ?: size);
-	settings.force = force;
+	code = format_disk(device, layout, host->size ?: size, host->force || host->erased);
 	if (!code && !device_label(device, &host->disk))
 		code = fail(EXIT_REFUSED, "cannot read %s back", device);
 	return code;

@@ -72,7 +72,7 @@ static int config_diff_run(const struct args *args)
 	if (!code)
 		code = up_prepare(&up);
 	if (!code)
-		code = drift_find(&drift, up.ipc, &up.conf);
+		code = drift_find(&drift, up.ipc, &up.conf, args->force);
 	if (!code)
 		code = print_drift(&drift);
 	drift_free(&drift);

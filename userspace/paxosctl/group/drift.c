@@ -173,7 +173,7 @@ static void compare_keys(struct drift *drift)
 	new = append(drift, DIFFERENCE_KEYS, "key",
 		     conf->line[wanted.key ? SETTING(key_file) : SETTING(insecure)],
 		     keys_text(&wanted, a), keys_text(&status->keys, b));
-	drift->transient = rekey_check(status, &wanted, new->obstacle);
+	drift->transient = rekey_check(status, &wanted, drift->force, new->obstacle);
 }
 
 int drift_compare(struct drift *drift)
@@ -188,11 +188,11 @@ int drift_compare(struct drift *drift)
 	return error;
 }
 
-int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf)
+int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf, bool force)
 {
 	int error;
 
-	*drift = (struct drift) { .ipc = ipc, .conf = conf };
+	*drift = (struct drift) { .ipc = ipc, .conf = conf, .force = force };
 	error = ipc_status(ipc, conf->add.name, &drift->status) ?: drift_compare(drift);
 	return error ? ipc_fail(ipc, error) : EXIT_DONE;
 }
@@ -250,7 +250,7 @@ int drift_verify(struct ipc *ipc, const struct conf *conf)
 {
 	char text[DRIFT_TEXT_MAX];
 	struct drift drift;
-	int code = drift_find(&drift, ipc, conf);
+	int code = drift_find(&drift, ipc, conf, false);
 
 	if (!code)
 		code = drift_refuse(&drift, contradicts,

@@ -36,6 +36,7 @@ struct drift {
 	struct ipc *ipc;
 	const struct conf *conf;
 	struct ipc_status status;
+	bool force;		/* an unsafe change of keys is no obstacle */
 	bool transient;		/* an obstacle may go away when peers next report their keys */
 	unsigned int count;
 	struct difference *difference;
@@ -45,7 +46,7 @@ struct drift {
  * Compares @conf, which has been placed and whose keys have been read, with its group.
  * Changes nothing.  Returns an exit status; call drift_free() in either case.
  */
-int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf);
+int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf, bool force);
 /* The same for a given @conf and @status; omits the peers without @ipc.  0 or a negative errno. */
 int drift_compare(struct drift *drift);
 void drift_free(struct drift *drift);

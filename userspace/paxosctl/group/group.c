@@ -207,7 +207,7 @@ static int check_journal_saved(const struct ipc_status *status)
 {
 	const char *loop = strstr(status->reason, "/dev/");
 
-	if (settings.force || status->reason_code != PAXOS_REASON_JOURNAL_DELETED ||
+	if (status->reason_code != PAXOS_REASON_JOURNAL_DELETED ||
 	    (loop && backing_is_copy(status->device, loop)))
 		return EXIT_DONE;
 	return fail(EXIT_REFUSED,
@@ -215,14 +215,14 @@ static int check_journal_saved(const struct ipc_status *status)
 		    status->group, status->group, status->group);
 }
 
-static int take_down(struct ipc *ipc, const char *name)
+static int take_down(struct ipc *ipc, const char *name, bool force)
 {
 	struct ipc_status status;
 	int code, error = ipc_status(ipc, name, &status);
 
 	if (error == -ENOENT && settings.idempotent)
 		return EXIT_DONE;
-	code = (error ? EXIT_DONE : check_journal_saved(&status)) ?: group_stop(ipc, name);
+	code = (error || force ? EXIT_DONE : check_journal_saved(&status)) ?: group_stop(ipc, name);
 	if (!code && !error && quorum_needs(&status))
 		warning("group %s has no quorum without node %u, as far as that node knew, and may be unable to commit until a voter returns; before a planned stop, run paxosctl wait %s safe-to-stop",
 			name, status.node, name);
@@ -235,7 +235,7 @@ static int group_del_run(const struct args *args)
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
 
 	if (ipc)
-		code = take_down(ipc, args->word[0]);
+		code = take_down(ipc, args->word[0], args->force);
 	if (code)
 		return code;
 	if (settings.json)

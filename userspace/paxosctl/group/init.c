@@ -31,6 +31,7 @@ struct init {
 	struct up up;
 	struct layout layout;	/* as requested */
 	uint64_t size;		/* of the journal; 0: the whole device */
+	bool force;
 	bool format;
 };
 
@@ -97,13 +98,13 @@ static int check_own_disk(struct init *init)
 	if (code)
 		return code;
 	if (inspect_is_unused(conf->device)) {
-		init->format = settings.force;
+		init->format = init->force;
 		return init->format ? EXIT_DONE :
 		       conf_fail(conf, EXIT_REFUSED, 0,
 				 "%s was formatted %s; it has not taken part in the group, so --force can reformat it",
 				 conf->device, mismatch);
 	}
-	if (!same_node || (layout->join && settings.force))
+	if (!same_node || (layout->join && init->force))
 		return refuse_used_disk(conf);
 	/* A different voter list is normal by now: the membership may have changed. */
 	if (layout->join)
@@ -114,21 +115,21 @@ static int check_own_disk(struct init *init)
 }
 
 /* A founder that lost its disk and reaches no peer would start a second, diverging log. */
-static int check_first_bootstrap(const struct conf *conf)
+static int check_first_bootstrap(const struct conf *conf, bool force)
 {
 	struct marker marker;
 
 	marker_started(&marker, conf->add.cluster, conf->node);
 	if (!marker_exists(&marker))
 		return EXIT_DONE;
-	if (settings.force) {
+	if (force) {
 		conf_warn(conf, 0,
 			  "this host has already run node %u of this cluster; bootstrapping again because of --force",
 			  conf->node);
 		return EXIT_DONE;
 	}
 	return conf_fail(conf, EXIT_REFUSED, 0,
-			 "this host has already run node %u of this cluster (%s), but %s does not hold that node, and a second bootstrap could split the group; to replace a lost disk, give this host an unused node id and run paxosctl init --join; to create a new group, set a new cluster UUID",
+			 "this host has already run node %u of this cluster (%s), but %s does not hold that node, and a second bootstrap could split the group; to replace a lost disk, run paxosctl join (without a key: give this host an unused node id and run paxosctl init --join); to create a new group, set a new cluster UUID",
 			 conf->node, marker.path, conf->device);
 }
 
@@ -151,7 +152,7 @@ static int check_request(const struct init *init)
 				 LAYOUT_VOTERS_MAX);
 	if (layout->join || conf_owns_disk(conf))
 		return EXIT_DONE;
-	return check_first_bootstrap(conf);
+	return check_first_bootstrap(conf, init->force);
 }
 
 static int format(struct init *init)
@@ -171,7 +172,7 @@ static int format(struct init *init)
 	}
 	if (!code)
 		code = conf_check_listen(conf);
-	return code ? code : format_disk(conf->device, &init->layout, init->size);
+	return code ? code : format_disk(conf->device, &init->layout, init->size, init->force);
 }
 
 static bool is_rejected(const struct ipc_status *status)
@@ -310,7 +311,7 @@ static const struct option_row init_options[] = {
 
 static int init_run(const struct args *args)
 {
-	struct init init = { 0 };
+	struct init init = { .force = args->force };
 	int code = args_store(args, &init);
 
 	if (!code)

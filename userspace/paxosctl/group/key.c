@@ -72,15 +72,15 @@ void keys_changed(const struct ipc_status *before, const struct ipc_keys *keys)
 		warn_of_absent(before, keys);
 }
 
-static int key_change(struct ipc *ipc, uint8_t command, const char *group, uint32_t id)
+static int key_change(struct ipc *ipc, uint8_t command, const char *group, uint32_t id, bool force)
 {
 	static const struct timespec pause = { .tv_nsec = KEY_RETRY_MS * 1000000l };
 	int left_ms = settings.timeout_ms ? settings.timeout_ms : KEY_WAIT_MS;
-	int error = ipc_key_change(ipc, command, group, id, settings.force);
+	int error = ipc_key_change(ipc, command, group, id, force);
 
 	for (; error == -EBUSY && left_ms > 0; left_ms -= KEY_RETRY_MS) {
 		nanosleep(&pause, NULL);
-		error = ipc_key_change(ipc, command, group, id, settings.force);
+		error = ipc_key_change(ipc, command, group, id, force);
 	}
 	return error;
 }
@@ -151,7 +151,7 @@ static int change(const struct args *args, uint8_t command, const char *what)
 		return ipc_fail(ipc, error);
 	if (settings.idempotent && command == PAXOS_CMD_KEY_DROP && !keys_accept(&before.keys, id))
 		return print_key(args->word[0], id, what);
-	error = key_change(ipc, command, args->word[0], id);
+	error = key_change(ipc, command, args->word[0], id, args->force);
 	if (!error && !ipc_status(ipc, args->word[0], &after))
 		keys_changed(&before, &after.keys);
 	return error ? ipc_fail(ipc, error) : print_key(args->word[0], id, what);

@@ -221,7 +221,7 @@ static int check_node(const struct rotation *rotation)
 		return fail(EXIT_REFUSED,
 			    "the node does not send with the key in %s: see paxosctl config diff",
 			    rotation->key_path);
-	rekey_check(status, &wanted, obstacle);
+	rekey_check(status, &wanted, false, obstacle);
 	return obstacle[0] ? fail(EXIT_REFUSED, "%s", obstacle) : EXIT_DONE;
 }
 
@@ -246,14 +246,14 @@ static int load_keys(struct rotation *rotation, const struct ipc_keys *wanted)
 	char key[KEY_TEXT_MAX], other[KEY_TEXT_MAX];
 	int error;
 
-	rotation->moved = !rekey_check(&rotation->status, wanted, rotation->obstacle);
+	rotation->moved = !rekey_check(&rotation->status, wanted, false, rotation->obstacle);
 	if (!rotation->moved)
 		return EXIT_DONE;
 	if (rotation->obstacle[0])
 		return fail(EXIT_REFUSED, "%s", rotation->obstacle);
 	step("load", "the node sends with key %s, and accepts %s", text_key(wanted->key, key),
 	     wanted->two ? text_key(wanted->other, other) : "no other");
-	error = rekey_apply(rotation->ipc, &rotation->status, &rotation->conf.add);
+	error = rekey_apply(rotation->ipc, &rotation->status, &rotation->conf.add, false);
 	if (error)
 		return ipc_fail(rotation->ipc, error);
 	keys_changed(&rotation->status, wanted);
@@ -439,15 +439,12 @@ static int key_rotate_run(const struct args *args)
 {
 	uint8_t key[PAXOS_KEY_SIZE];
 	struct conf conf;
-	struct rotation rotation = { .name = conf.path, .key = key, .skip_absent = settings.force };
+	struct rotation rotation = { .name = conf.path, .key = key, .skip_absent = args->force };
 	int code = args_words(args, 2, 2) ?: conf_read(args->word[0], &conf) ?:
 		   keyfile_read(args->word[1], key);
 
 	step_reset();
-	/* Reachable members are never cut off. */
-	settings.force = false;
 	code = code ?: take_steps(&rotation);
-	settings.force = rotation.skip_absent;
 	explicit_bzero(key, sizeof(key));
 	if (rotation.running)
 		rotation_resume(&conf);

@@ -110,7 +110,8 @@ static int guard_change(const struct change *change, bool first)
 {
 	const struct ipc_member_change *request = &change->request;
 
-	if (request->op != PAXOS_MEMBER_REMOVE && request->op != PAXOS_MEMBER_REPLACE)
+	if (request->force ||
+	    (request->op != PAXOS_MEMBER_REMOVE && request->op != PAXOS_MEMBER_REPLACE))
 		return EXIT_DONE;
 	return guard_retire(&change->queued, request->node, request->other, first);
 }
@@ -144,7 +145,6 @@ static int run_change(struct change *change, struct ipc_result *result)
 	change->queued.context = change;
 	change->queued.meanwhile = show_catch_up;
 	change->request.group = change->queued.group;
-	change->request.force = settings.force;
 	progress_start(&change->progress, "catching up", 0);
 	if (!change->progress.active)
 		change->queued.meanwhile = NULL;
@@ -182,7 +182,6 @@ static int ensure(const char *group, struct ipc_member_change request)
 	if (!ipc)
 		return code;
 	settings.idempotent = true;
-	settings.force = false;
 	queued_start(&change.queued, ipc, group, TIMEOUT_MS);
 	code = run_change(&change, &result);
 	settings = saved;
@@ -267,6 +266,7 @@ static int member_change(const struct args *args, struct change *change)
 	ipc = ipc_get(&code);
 	if (!ipc)
 		return code;
+	change->request.force = args->force;
 	queued_start(&change->queued, ipc, args->word[0], TIMEOUT_MS);
 	code = run_change(change, &result);
 	if (code)

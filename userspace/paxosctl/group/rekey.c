@@ -65,7 +65,7 @@ static bool check_peer(const struct ipc_status *status, const struct ipc_peer *p
 	return obstacle[0];
 }
 
-bool rekey_check(const struct ipc_status *status, const struct ipc_keys *wanted,
+bool rekey_check(const struct ipc_status *status, const struct ipc_keys *wanted, bool force,
 		 char obstacle[REKEY_OBSTACLE_MAX])
 {
 	char key[KEY_TEXT_MAX];
@@ -75,7 +75,7 @@ bool rekey_check(const struct ipc_status *status, const struct ipc_keys *wanted,
 	if (!status->keys.known)
 		snprintf(obstacle, REKEY_OBSTACLE_MAX,
 			 "the loaded module is too old to support keys: upgrade and reload it");
-	else if (settings.force)
+	else if (force)
 		return false;
 	else if (status->keys.key && !wanted->key)
 		snprintf(obstacle, REKEY_OBSTACLE_MAX,
@@ -90,10 +90,10 @@ bool rekey_check(const struct ipc_status *status, const struct ipc_keys *wanted,
 	return false;
 }
 
-int rekey_apply(struct ipc *ipc, const struct ipc_status *before, const struct ipc_group_add *add)
+int rekey_apply(struct ipc *ipc, const struct ipc_status *before, const struct ipc_group_add *add,
+		bool force)
 {
 	const struct ipc_keys wanted = rekey_wanted(add, before->cluster), *old = &before->keys;
-	bool force = settings.force;
 	int error = 0;
 	uint32_t id;
 

@@ -44,7 +44,7 @@ static int apply(const struct drift *drift, struct difference *difference)
 	case DIFFERENCE_PEER:
 		return apply_peer(drift, difference);
 	case DIFFERENCE_KEYS:
-		return rekey_apply(drift->ipc, &drift->status, add);
+		return rekey_apply(drift->ipc, &drift->status, add, drift->force);
 	case DIFFERENCE_LIVE:
 		/* These come last, and one request applies them all. */
 		if (difference > drift->difference && difference[-1].kind == DIFFERENCE_LIVE)
@@ -155,17 +155,17 @@ static bool is_blocked(const struct difference *difference)
 	return difference->obstacle[0];
 }
 
-int reload(struct ipc *ipc, const struct conf *conf)
+int reload(struct ipc *ipc, const struct conf *conf, bool force)
 {
 	int left_ms = settings.timeout_ms ?: KEY_WAIT_MS;
 	struct drift drift;
-	int code = drift_find(&drift, ipc, conf);
+	int code = drift_find(&drift, ipc, conf, force);
 
 	/* A script may go from host to host faster than peers report their new keys. */
 	for (; !code && drift.transient && left_ms > 0; left_ms -= KEY_RETRY_MS) {
 		usleep(KEY_RETRY_MS * 1000);
 		drift_free(&drift);
-		code = drift_find(&drift, ipc, conf);
+		code = drift_find(&drift, ipc, conf, force);
 	}
 	if (!code)
 		code = drift_refuse(&drift, is_blocked, "nothing was changed");

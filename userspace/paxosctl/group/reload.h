@@ -8,6 +8,6 @@
  * Applies @conf to its running group, completely or not at all, and prints the changes.
  * @conf has been placed and its keys have been read.  Returns an exit status.
  */
-int reload(struct ipc *ipc, const struct conf *conf);
+int reload(struct ipc *ipc, const struct conf *conf, bool force);
 
 #endif

@@ -206,6 +206,18 @@ int up_start(struct up *up)
 	return EXIT_DONE;
 }
 
+int up_node(const char *file)
+{
+	struct up up;
+	int code = up_open(&up, file, false) ?: up_prepare(&up) ?: check_disk(&up.conf) ?:
+		   up_start(&up);
+
+	group_wipe_keys(&up.conf.add);
+	if (!code)
+		rotation_resume(&up.conf);
+	return code;
+}
+
 json_t *up_json(const struct up *up)
 {
 	json_t *peers = json_array(), *left_out = json_array();
@@ -284,7 +296,7 @@ static bool may_succeed_later(const struct up *up, int code)
 }
 
 /* @apply: a group that is already running is changed to match the file. */
-static int bring_up(struct up *up, bool apply)
+static int bring_up(struct up *up, bool apply, bool force)
 {
 	int code;
 
@@ -300,7 +312,7 @@ static int bring_up(struct up *up, bool apply)
 	if (code)
 		return code;
 	if (up->running && apply) {
-		code = reload(up->ipc, &up->conf);
+		code = reload(up->ipc, &up->conf, force);
 		if (!code)
 			restart_remember(&up->group, up->conf.path);
 		return code;
@@ -332,7 +344,7 @@ static int up_run(const struct args *args)
 	do {
 		code = up_open(&up, args->word[0], reloads);
 		if (!code)
-			code = bring_up(&up, reloads || stays);
+			code = bring_up(&up, reloads || stays, args->force);
 		group_wipe_keys(&up.conf.add);
 	} while (stays && may_succeed_later(&up, code) && stay_await_retry());
 	if (!code)

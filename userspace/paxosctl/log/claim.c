@@ -81,7 +81,7 @@ static int claim_set_run(const struct args *args)
 		return code;
 	name = args->word[1];
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
-	code = guard_claim_set(&queued, name, slot);
+	code = guard_claim_set(&queued, name, slot, args->force);
 	if (code)
 		return code;
 	error = ipc_claim_set(ipc, queued.group, name, slot, queued.timeout_ms);
@@ -113,7 +113,7 @@ static int claim_del_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
-	code = guard_claim_del(&queued, args->word[1]);
+	code = args->force ? EXIT_DONE : guard_claim_del(&queued, args->word[1]);
 	if (code)
 		return code;
 	error = ipc_claim_del(ipc, queued.group, args->word[1], queued.timeout_ms);

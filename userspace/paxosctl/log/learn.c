@@ -360,7 +360,7 @@ static int learn_run(const struct args *args)
 	struct learn learn = { 0 };
 	int code = args_words(args, 1, 1) ?: args_store(args, &learn);
 
-	if (!code && settings.force)
+	if (!code && args->force)
 		code = args_fail(args, "-f means --force, which learn does not accept: use --follow to wait for new values");
 	if (code)
 		return code;

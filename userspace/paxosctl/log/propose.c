@@ -226,7 +226,7 @@ static int propose_run(const struct args *args)
 		code = check_client(args, &propose);
 	if (code)
 		return code;
-	if (settings.force && propose.input.words)
+	if (args->force && propose.input.words)
 		warning("-f means --force, which propose ignores: use --file to read a file");
 	propose.pipeline.group = args->word[0];
 	propose.pipeline.input = &propose.input;

@@ -52,7 +52,7 @@ static int trim_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
-	code = guard_discard(&queued, slot);
+	code = args->force ? EXIT_DONE : guard_discard(&queued, slot);
 	if (code)
 		return code;
 	error = ipc_trim(ipc, queued.group, slot, args_has(args, "all"), queued.timeout_ms);
@@ -86,7 +86,7 @@ static int snapshot_installed_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
-	code = guard_discard(&queued, slot);
+	code = args->force ? EXIT_DONE : guard_discard(&queued, slot);
 	if (code)
 		return code;
 	error = ipc_snapshot_installed(ipc, queued.group, slot, queued.timeout_ms);

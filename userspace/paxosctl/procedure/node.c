@@ -1,42 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Stops and starts a node within a procedure, through its systemd unit if it has one. */
 #include <errno.h>
-#include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "../commands.h"
 #include "../group/groups.h"
+#include "../group/up.h"
+#include "../status/wait.h"
 #include "node.h"
 #include "step.h"
 #include "unit.h"
 
 #define START_MS 30000		/* for the unit to create the group */
 #define POLL_MS 50
-
-/* The procedure prints one result of its own.  Errors and warnings still appear. */
-static int run_quietly(const struct command *command, const char *first, const char *second)
-{
-	char *word[3] = { (char *)first, (char *)second, NULL };
-	const struct args args = { .command = command, .count = second ? 2 : 1, .word = word };
-	int saved = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
-	int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
-	bool force = settings.force;
-	int code;
-
-	fflush(stdout);
-	if (saved >= 0)
-		dup2(null, STDOUT_FILENO);
-	settings.force = false;
-	code = command->run(&args);
-	settings.force = force;
-	fflush(stdout);
-	dup2(saved, STDOUT_FILENO);
-	close(saved);
-	close(null);
-	return code;
-}
 
 int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
 {
@@ -58,7 +35,11 @@ int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
 
 int node_wait(const struct conf *conf, const char *condition)
 {
-	return run_quietly(&wait_command, conf->group, condition);
+	struct ipc_status status;
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	return ipc ? wait_for(ipc, conf->group, condition, 0, &status) : code;
 }
 
 /* "systemctl stop" would also stop the services that require the unit, and nothing starts those. */
@@ -76,7 +57,7 @@ int node_stop(const struct conf *conf)
 static int launch(const struct conf *conf)
 {
 	step("start", "starting the node");
-	return unit_exists(conf) ? unit_restart(conf) : run_quietly(&up_command, conf->path, NULL);
+	return unit_exists(conf) ? unit_restart(conf) : up_node(conf->path);
 }
 
 int node_start(const struct conf *conf, struct ipc_status *status)

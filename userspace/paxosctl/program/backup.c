@@ -33,6 +33,7 @@ struct job {
 	struct queued queued;	/* without a group if --offline */
 	struct ipc_status status;
 	uint64_t through;	/* --through; 0: not given */
+	bool force;		/* the backup may lack the newest values */
 	uint64_t goal;		/* the slot that the backup must reach */
 	bool complete;		/* a barrier gave that slot */
 	bool asked;		/* the program was asked for a snapshot */
@@ -74,7 +75,7 @@ static int find_goal(struct job *job)
 	error = queued_await(&barrier, error, &result);
 	if (error)
 		return ipc_fail(barrier.ipc, error);
-	if (result.error && !settings.force) {
+	if (result.error && !job->force) {
 		const char *outer = output_context("other hosts may have newer values, so only --force takes a backup here: ");
 		int code = queued_judge(&barrier, 0, &result);
 
@@ -288,13 +289,13 @@ static int copy_offline(struct job *job)
 	if (writer->last < job->through)
 		return fail(EXIT_MISSING, "%s ends at slot %" PRIu64 ", before slot %" PRIu64,
 			    job->path, writer->last, job->through);
-	if (backup_is_outdated(job->directory) && !settings.force && !job->through)
+	if (backup_is_outdated(job->directory) && !job->force && !job->through)
 		return fail(EXIT_REFUSED,
 			    "the program of %s keeps a newer state in its own storage: see paxos_position(3), or use --force for the older state of slot %"
 			    PRIu64, job->path, writer->last);
 	/* Damage after the requested slot does not matter. */
 	writer->torn &= !job->through;
-	if (writer->torn && !settings.force)
+	if (writer->torn && !job->force)
 		return fail(EXIT_UNHEALTHY,
 			    "the snapshot's tail in %s is damaged after slot %" PRIu64
 			    ": use another host's directory, or --force to keep the slots until then",
@@ -508,6 +509,7 @@ static int backup_program(const struct args *args)
 	job = must(calloc(1, sizeof(*job)));
 	queued_start(&job->queued, ipc, ipc ? args->word[0] : NULL, PROGRAM_WAIT_MS);
 	job->through = request.through;
+	job->force = args->force;
 	job->path = args->word[words - 2];
 	job->directory = -1;
 	job->target = (struct target){ .directory = -1, .fd = -1 };
@@ -525,7 +527,7 @@ static int backup_program(const struct args *args)
 static int backup_run(const struct args *args)
 {
 	if (args->count == 2 && !args->options)
-		return backup_journal(args->word[0], args->word[1]);
+		return backup_journal(args->word[0], args->word[1], args->force);
 	return backup_program(args);
 }
 

@@ -93,7 +93,6 @@ static int add_missing_peers(struct ipc *ipc, const struct plan *plan, const cha
 
 static int start_node(struct ipc *ipc, const struct sandbox *sandbox, unsigned int id)
 {
-	bool force = settings.force;
 	struct sandbox_node node;
 	enum presence presence;
 	int code;
@@ -105,11 +104,7 @@ static int start_node(struct ipc *ipc, const struct sandbox *sandbox, unsigned i
 	if (presence == RUNNING)
 		return add_missing_peers(ipc, &sandbox->plan, node.group) ?:
 		       (sandbox->plan.locks ? lock_attach(node.group) : EXIT_DONE);
-	/* The sandbox has no safety check of its own to override, and init's must hold. */
-	settings.force = false;
-	code = init_node(node.conf, sandbox->plan.size);
-	settings.force = force;
-	return code;
+	return init_node(node.conf, sandbox->plan.size);
 }
 
 static int await_ready(struct ipc *ipc, const struct sandbox *sandbox)

@@ -43,6 +43,7 @@ struct wait {
 	uint64_t slot;
 	uint64_t asked_us;	/* when the current status was requested */
 	uint64_t start_us;
+	bool force;		/* safe-to-stop checks only the quorum */
 	bool last;		/* the timeout has passed */
 	struct verdict verdict;	/* of the current status */
 	struct safe_since safe;
@@ -107,7 +108,7 @@ static const char *indispensable(const struct wait *wait, const struct ipc_statu
 {
 	uint64_t waited_ms = (wait->asked_us - wait->start_us) / 1000;
 
-	return settings.force ? NULL : verdict_indispensable(status, MIN(waited_ms, GRACE_MS));
+	return wait->force ? NULL : verdict_indispensable(status, MIN(waited_ms, GRACE_MS));
 }
 
 static bool is_voter(struct wait *wait, const struct ipc_status *status)
@@ -277,9 +278,12 @@ static int await(struct ipc *ipc, const char *group, struct wait *wait, int defa
 {
 	static const struct timespec pause = { .tv_nsec = POLL_MS * 1000000l };
 	int timeout_ms = settings.timeout_ms ?: default_ms;
+	int code = wait->reached == is_safe_to_stop && !wait->force ? check_restart(ipc, group) : 0;
 	uint64_t end_us = now_us() + timeout_ms * 1000ull;
 	struct health_watch watch = { 0 };
 
+	if (code)
+		return code;
 	wait->start_us = now_us();
 	for (;;) {
 		int error;
@@ -328,10 +332,9 @@ static int wait_run(const struct args *args)
 	if (!code)
 		code = parse_condition(args, &wait);
 	ipc = code ? NULL : ipc_get(&code);
-	if (ipc && wait.reached == is_safe_to_stop && !settings.force)
-		code = check_restart(ipc, args->word[0]);
-	if (!ipc || code)
+	if (!ipc)
 		return code;
+	wait.force = args->force;
 	return await(ipc, args->word[0], &wait, TIMEOUT_MS, &status) ?:
 	       print_reached(&wait, &status);
 }
