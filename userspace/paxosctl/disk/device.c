@@ -26,6 +26,7 @@
 #include "signature.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "../procedure/file.h"
 
 #define REUSED_REMEDY "nothing was written: check the device name, and see Reused disks in paxosctl-disk(8)"
 
@@ -334,4 +335,24 @@ int device_wipe_signatures(const char *path, int fd)
 		return fail(EXIT_REFUSED, "cannot wipe the signatures on %s: %s", path,
 			    strerror(-error));
 	return EXIT_DONE;
+}
+
+int device_erase(const char *path)
+{
+	struct layout layout = { 0 };
+	struct stat status;
+	int error, fd, code = device_open(path, &fd, &layout.device_size);
+
+	if (code)
+		return code;
+	/* A new file gets its name only once it is formatted. */
+	if (!lstat(path, &status) && S_ISREG(status.st_mode)) {
+		code = file_remove(path);
+	} else {
+		error = super_wipe(fd, &layout);
+		if (error)
+			code = fail(EXIT_REFUSED, "cannot write %s: %s", path, strerror(-error));
+	}
+	close(fd);
+	return code;
 }

@@ -50,5 +50,7 @@ int device_check_empty(const char *path, int fd, uint64_t size);
 int device_check_blank(const char *path, int fd, uint64_t size);
 /* Takes the signatures of what else was there away. */
 int device_wipe_signatures(const char *path, int fd);
+/* Deletes a journal file, or wipes the superblocks of a device.  Fails if it is in use. */
+int device_erase(const char *path);
 
 #endif

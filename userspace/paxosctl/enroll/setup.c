@@ -71,26 +71,6 @@ int host_stop(struct host *host)
 	return code || ipc_status(host->ipc, group, &status) ? code : group_stop(host->ipc, group);
 }
 
-static int erase_device(const char *device)
-{
-	struct layout layout = { 0 };
-	struct stat status;
-	int error, fd, code = device_open(device, &fd, &layout.device_size);
-
-	if (code)
-		return code;
-	/* A new file gets its name only once it is formatted. */
-	if (!lstat(device, &status) && S_ISREG(status.st_mode)) {
-		code = file_remove(device);
-	} else {
-		error = super_wipe(fd, &layout);
-		if (error)
-			code = fail(EXIT_REFUSED, "cannot write %s: %s", device, strerror(-error));
-	}
-	close(fd);
-	return code;
-}
-
 int host_erase(struct host *host, const char *why)
 {
 	/* An unused disk may come into use until its node has stopped. */
@@ -101,7 +81,7 @@ int host_erase(struct host *host, const char *why)
 	step("erase", "%s holds node %u, %s", host->conf.add.device, host->disk.node, why);
 	if (inspect_is_unused(host->conf.add.device))
 		marker_clear_node(host->disk.cluster, host->disk.node);
-	code = erase_device(host->conf.add.device);
+	code = device_erase(host->conf.add.device);
 	host->disk = (struct device_label) { 0 };
 	host->erased = true;
 	return code;

@@ -83,3 +83,17 @@ int unit_restart(const struct conf *conf)
 {
 	return require("--no-block", "restart", conf);
 }
+
+int unit_disable(const struct conf *conf)
+{
+	int code;
+
+	if (!unit_exists(conf))
+		return EXIT_DONE;
+	step("disable", "stopping paxos@%s, and removing it from the boot", conf->group);
+	code = require("--quiet", "stop", conf) ?: require("--quiet", "disable", conf);
+	sync_links();
+	if (!code && systemctl("--quiet", "is-failed", conf))
+		systemctl("--quiet", "reset-failed", conf);
+	return code;
+}

@@ -13,5 +13,7 @@ int unit_enable(const struct conf *conf);
 int unit_stop(const struct conf *conf);
 /* Does not wait for the node. */
 int unit_restart(const struct conf *conf);
+/* Stops the unit, if it exists, and keeps it from starting at boot. */
+int unit_disable(const struct conf *conf);
 
 #endif
