@@ -20,6 +20,22 @@ bool verdict_unrestored(const struct ipc_status *status, const struct ipc_claim 
 	return !paxos_is_machine(claim->name) && claim->slot + 1 < status->first;
 }
 
+/*
+ * The module does not report which cluster a datagram was from, and cannot authenticate it.  It is
+ * therefore only a reason to call the group degraded.  A node sends several per election timeout.
+ */
+const union address *verdict_old_member(const struct ipc_status *status)
+{
+	const struct ipc_stray *stray = &status->stray[PAXOS_STRAY_CLUSTER - 1];
+
+	if (!status->lineage.ancestors || !stray->count || stray->ago_ms > 2 * status->election_ms)
+		return NULL;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (peer_is_up(at) && address_equal(&at->address, &stray->address))
+			return NULL;
+	return &stray->address;
+}
+
 struct finding {
 	char text[VERDICT_TEXT_MAX];	/* empty: nothing was found */
 	const char *code;		/* NULL: it needs no attention */
@@ -140,8 +156,13 @@ static struct finding examine_locks(const struct ipc_status *status)
 static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 {
 	FILE *file = must(fmemopen(text, size, "w"));
+	const union address *old = verdict_old_member(status);
+	char address[ADDRESS_TEXT_MAX];
 
 	text[0] = '\0';
+	if (old)
+		fprintf(file, "; the group from before the recovery seems to run at %s",
+			address_print(old, address));
 	if (status->single_copy)
 		fprintf(file, "; %s slots %" PRIu64 " to %" PRIu64,
 			status->voters < 5 ? "only one host has" : "too few hosts have",

@@ -34,6 +34,9 @@ void verdict_check_restart(const struct ipc_status *status, struct verdict *verd
  */
 const char *verdict_indispensable(const struct ipc_status *status, uint64_t age_ms);
 
+/* The address from which another cluster is sending to this recovered node, or NULL. */
+const union address *verdict_old_member(const struct ipc_status *status);
+
 /* Slots after @claim were trimmed, so its application cannot rebuild its state from the log. */
 bool verdict_unrestored(const struct ipc_status *status, const struct ipc_claim *claim);
 

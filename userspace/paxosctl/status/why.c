@@ -259,6 +259,11 @@ static void say_foreign(json_t *list, const struct ipc_status *status,
 	char address[ADDRESS_TEXT_MAX], cluster[UUID_TEXT_MAX];
 
 	address_print(&stray->address, address);
+	if (verdict_old_member(status))
+		say(list, "%s belongs to another cluster; if that is this group from before its recovery, it may accept writes that this log lacks, so keep its disk and run on that host: systemctl disable --now paxos@%s",
+		    address, status->group);
+	if (status->lineage.ancestors)
+		return;
 	for (unsigned int i = 0; i < status->peers; i++) {
 		const struct ipc_peer *peer = &status->peer[i];
 
