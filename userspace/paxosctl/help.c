@@ -18,6 +18,7 @@ static const char *const headings[CATEGORIES] = {
 	[CATEGORY_KEYS] = "Manage keys",
 	[CATEGORY_SPACE] = "Free journal space",
 	[CATEGORY_RECOVERY] = "Back up, check and recover",
+	[CATEGORY_STEPS] = "Manual steps (create, join, key rotate and recover take them for you)",
 	[CATEGORY_MANUAL] = "Run a node without a configuration file",
 	[CATEGORY_HELP] = "Get help",
 };

@@ -76,6 +76,15 @@ tests:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="PaxosGroupDegraded"}', value: 1}]}
 
+  - name: a key rotation does not finish
+    interval: 1m
+    input_series:
+      - {series: 'paxos_unfinished{instance="h1",group="kv",node="1",procedure="key-rotation"}', values: '1x10 0'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="PaxosProcedureUnfinished"}', value: 1}]}
+      - {expr: *firing, eval_time: 11m, exp_samples: []}
+
   - name: a link stays bad while its fault changes
     interval: 1m
     input_series:

@@ -36,7 +36,15 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Group {{ $labels.group }} has a voter that cannot vote, a network fault or an impaired application
+          summary: Group {{ $labels.group }} is degraded
+          action: Run paxosctl status {{ $labels.group }} on {{ $labels.instance }}
+
+      - alert: PaxosProcedureUnfinished
+        expr: paxos_unfinished == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} has an unfinished {{ $labels.procedure }}
           action: Run paxosctl status {{ $labels.group }} on {{ $labels.instance }}
 
       # The kind of fault may change while a link stays bad, so it is not part of the alert.

@@ -74,6 +74,8 @@ ok "nor do second words" no_hint member kick kv 2
 ok "a first word alone: the second ones are named" \
 	refuses 1 "needs a subcommand: list, add, promote, remove, replace" "$tool" member
 ok "help ignores an argument of the command" refuses 0 'Usage: paxosctl status' "$tool" help status kv
+ok "the help lists the manual steps apart" is 9 eval \
+	'"$tool" --help | sed -n "/^Manual steps/,/^$/p" | grep -cE "^  (init|config|salvage|member|key) "'
 ok "a mistyped option" refuses 1 'did you mean --json?' "$tool" status --jsno
 ok "a mistyped option of one command" \
 	refuses 1 'did you mean --device?' "$tool" group add kv --devise=/dev/vdb

@@ -320,10 +320,10 @@ static void test_recovery_advice(void)
 
 	begin("a node that has lost durable state");
 	group.state = PAXOS_STATE_FORGOTTEN;
-	prints("status kv", EXIT_DONE, "reformat this node");
+	prints("status kv", EXIT_DONE, "erase its disk");
 	prints("status kv", EXIT_DONE, "keep the directories of application 'libpaxos'");
 	two->claims = 0;
-	never_prints("status kv", "reformat this node");
+	never_prints("status kv", "erase its disk");
 
 	begin("a tie-breaker without its servers");
 	group.claims = 0;

@@ -13,6 +13,7 @@
 #include "../lib/history.h"
 #include "../lib/names.h"
 #include "disk/device.h"
+#include "group/restart.h"
 #include "commands.h"
 #include "paxos/version.h"
 #include "captured.h"
@@ -767,18 +768,17 @@ static void test_why(void)
 	advises("node 3 at 10.0.0.3:7400 was last heard from 12 s ago");
 	asks("-j status kv", "", 0, "in both directions\"],\"state_ms\"");
 	kernel.status.state_ms = kernel.status.peer[1].heard_ms = 700000;
-	advises("alone: paxosctl down kv; paxosctl salvage /dev/vdb");
-	advises("instead: paxosctl recover kv");
+	advises("alone: paxosctl salvage /dev/vdb");
 	kernel.status.state_ms = 12340;
 	kernel.status.peer[1].heard = false;
 	kernel.status.peer[0].health = PAXOS_HEALTH_FORGOTTEN;
 	advises("node 3 at 10.0.0.3:7400 has never been heard from");
-	advises("paxosctl member replace kv 2 NEW");
+	advises("node 2 has lost durable state and cannot vote; for advice");
 
 	kernel.status.state = PAXOS_STATE_SUSPENDED;
 	kernel.status.disk_error = EIO;
 	advises("a write to /dev/vdb failed 12 s ago (Input/output error)");
-	advises("paxosctl down kv; paxosctl up kv");
+	asks("status kv", "", 0, "paxosctl down kv\ndo: then start it again: paxosctl up kv\n");
 	asks("-j status kv", "", 0, "\"room\":null,\"error\":\"Input/output error\"}");
 
 	kernel.status.disk_error = 0;
@@ -786,14 +786,13 @@ static void test_why(void)
 	kernel.status.quorum.safe_to_stop = true;
 	snprintf(kernel.status.replay.lost, sizeof(kernel.status.replay.lost), "a batch is gone");
 	advises("to see what was lost: paxosctl inspect /dev/vdb");
-	advises("--node NEW --join --force");
+	advises("--node NEW --join");
 	advises("paxosctl member replace kv 1 NEW");
-	advises("paxosctl join kv --force");
+	never_advises("paxosctl join", "a node without a key is not told to run join");
 	never_advises("salvage", "a node that can be replaced is not told to salvage");
 	kernel.status.quorum.safe_to_stop = false;
 	advises("paxosctl salvage /dev/vdb --to BLANK");
-	advises("paxosctl recover kv [DISK]... --to BLANK");
-	advises("paxosctl join kv --device DEVICE");
+	advises("paxosctl format DEVICE");
 	kernel.status.locks = true;
 	advises("create the lock group again");
 	never_advises("paxosctl salvage", "a lock group is not told to skip missing slots");
@@ -814,7 +813,7 @@ static void test_why(void)
 	kernel.status.locks = false;
 	kernel.status.reason_code = 0;
 	kernel.status.state = PAXOS_STATE_REMOVED;
-	advises("systemctl disable --now paxos@kv, or without systemd: paxosctl down kv");
+	advises("stop its application, then: paxosctl down kv");
 	kernel.status.state = PAXOS_STATE_JOINING;
 	kernel.status.listen = at;
 	advises("on a member: paxosctl member add kv 1 10.0.0.3:7400");
@@ -878,7 +877,7 @@ static void test_why(void)
 	refused->refusal = PAXOS_REFUSAL_REMOVED;
 	advises("node 3, which was removed; on that host: paxosctl down kv");
 	refused->refusal = PAXOS_REFUSAL_STALE;
-	advises("paxosctl member replace kv 3 NEW");
+	advises("from a stale disk copy; for advice");
 	/* It was refused, and is a member that is heard by now; and who forges its address? */
 	stray[PAXOS_STRAY_CLUSTER - 1].address = at;
 	stray[PAXOS_STRAY_NODE - 1].ago_ms = 61000;
@@ -989,7 +988,7 @@ static void test_advice_by_code(void)
 	strcpy(status->reason, "node 2 refused this node: another disk has its id 1");
 	advises("paxosctl format /dev/vdb --cluster");
 	status->reason_code = PAXOS_REASON_JOIN_REQUIRED;
-	advises("paxosctl init kv --join --force");
+	advises("paxosctl init kv --join");
 	status->state = PAXOS_STATE_JOINING;
 	status->reason_code = PAXOS_REASON_JOIN_WAITING;
 	address_parse("0.0.0.0:7400", &status->listen);
@@ -1009,7 +1008,7 @@ static void test_only_copy(void)
 	for (code = 1; strcmp(name_of_reason(code), "unknown"); code++) {
 		status->reason_code = code;
 		for (status->voters = 1; status->voters <= 3; status->voters++)
-			offers += run("status kv") || strstr(printed, "--force") ||
+			offers += run("status kv") || strstr(printed, "erase") ||
 				  strstr(printed, "format /dev/vdb");
 	}
 	tap_ok(code > PAXOS_REASON_JOURNAL_CLAIMED && !offers, "no advice formats the only copy");
@@ -1017,6 +1016,104 @@ static void test_only_copy(void)
 	status->voters = 1;
 	strcpy(status->reason, "suspended: nodes 2 know other members since slot 1");
 	never_advises("paxosctl format", "nor does the advice for module 0.1.0");
+}
+
+static bool has_single_steps(void)
+{
+	if (run("status kv") || strstr(printed, "--force"))
+		return false;
+	for (char *line = strtok(printed, "\n"); line; line = strtok(NULL, "\n"))
+		if (strstr(line, "paxosctl ") && strstr(strstr(line, "paxosctl ") + 1, "paxosctl "))
+			return false;
+	return true;
+}
+
+static void test_single_steps(void)
+{
+	struct ipc_status *status = healthy_group();
+	bool single = true;
+
+	for (unsigned int code = 1; strcmp(name_of_reason(code), "unknown"); code++) {
+		for (unsigned int bits = 0; bits < 8; bits++) {
+			status->reason_code = code;
+			status->quorum.safe_to_stop = bits & 1;
+			status->keys.key = bits & 2;
+			status->chosen = bits & 4;
+			status->state = bits & 4 ? PAXOS_STATE_SUSPENDED : PAXOS_STATE_UNCONFIRMED;
+			single &= has_single_steps();
+		}
+	}
+	tap_ok(single, "a line of advice has one command, and no --force");
+}
+
+static void test_routes(void)
+{
+	struct ipc_status *status = healthy_group();
+
+	status->keys.key = 1;
+	status->state = PAXOS_STATE_FORGOTTEN;
+	status->reason_code = PAXOS_REASON_STATE_LOST;
+	advises("/kv.conf OTHER_HOST");
+	status->peer[0].version = PAXOS_VERSION_CODE_OF(0, 3, 0);
+	never_advises("paxosctl join", "older members do not answer join");
+	status->peer[1].version = PAXOS_VERSION_CODE;
+	address_parse("10.0.0.3:7400", &status->peer[1].address);
+	asks("status kv", "", 0, "/kv.conf 10.0.0.3:7400\n");
+	never_advises("NEW", "join replaces the manual steps");
+	status->quorum.safe_to_stop = false;
+	advises("10.0.0.3:7400 --device DEVICE");
+	advises("/kv.conf [DISK]... --to BLANK");
+	never_advises("erase", "join does not erase what may be the only copy");
+	never_advises("salvage", "recover replaces salvage");
+	status->reason_code = PAXOS_REASON_REMOVED;
+	advises("paxosctl retire /");
+	kernel.result = (struct ipc_result) { .slot = 9 };
+	asks("member remove kv 2", "member kv 3 2 0 -", 0, "retire kv\ndo: then revoke");
+}
+
+static void test_unfinished_rotation(void)
+{
+	struct ipc_status *status = healthy_group();
+
+	status->keys = (struct ipc_keys) { .known = true, .key = 1, .other = 2 };
+	status->peer[0].keys = status->keys;
+	status->peer[1].keys = status->keys;
+	status->peer[0].keys.two = true;
+	asks("status kv", "", 0, "node 2 has not finished a key rotation");
+	advises("node 2 has two keys");
+	status->keys.two = true;
+	asks("status kv --check", "", 0, "node 1 has not finished a key rotation");
+	asks("-j status kv", "", 0, "\"degraded\":true");
+	advises("waits for node 3: on that host, with this host's /kv.key.rotating as input");
+	status->peer[1].keys.two = true;
+	advises("/kv.conf /kv.key.rotating");
+	status->peer[1].health = PAXOS_HEALTH_UNREACHABLE;
+	never_advises("member remove", "a voter is not removed for a rotation");
+	status->peer[1].voter = false;
+	advises("permanently gone: paxosctl member remove kv 3");
+	status->voter = false;
+	never_advises("member remove", "a learner does not judge another learner");
+}
+
+static void test_advice_with_file(void)
+{
+	const struct ipc_group group = { .node = 1 };
+	char folder[] = "/tmp/paxos-advice-XXXXXX", path[64];
+	FILE *file;
+
+	setenv("PAXOS_STATE_DIR", must(mkdtemp(folder)), 1);
+	snprintf(path, sizeof(path), "%s/kv.conf", folder);
+	file = must(fopen(path, "w"));
+	fputs("[group]\ndevice = /dev/vdb\nlisten = 10.0.0.1:7400\n", file);
+	fputs("key_file = /kv.key\nnext_key_file = /kv.key.rotating\n", file);
+	fclose(file);
+	restart_remember(&group, path);
+	test_single_steps();
+	test_routes();
+	test_unfinished_rotation();
+	restart_remember(&group, NULL);
+	unlink(path);
+	rmdir(folder);
 }
 
 static void test_claims(void)
@@ -1277,5 +1374,7 @@ int main(void)
 	test_keys();
 	test_replay();
 	test_no_room();
+	test_single_steps();
+	test_advice_with_file();
 	return tap_done();
 }

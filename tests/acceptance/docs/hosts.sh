@@ -52,10 +52,15 @@ scp() {
 	cp "${words[@]}"
 }
 
+# Substitute: like sshd, gives the command a pipe as its input.
+ssh() { # hostN command...
+	cat | busybox nsenter -t "$(<"/hosts/${1#host}.pid")" -m -n -F /bin/bash -c "${*:2}"
+}
+
 # Substitutes: each host has its own copy of the example module.
 insmod() { command insmod "${1/#paxos_blocklist.ko//paxos_blocklis${PWD##*/}.ko}" "${@:2}"; }
 rmmod() { command rmmod "${1/#paxos_blocklist/paxos_blocklis${PWD##*/}}"; }
-export -f systemctl scp insmod rmmod
+export -f systemctl scp ssh insmod rmmod
 
 hosts_up() {
 	local i
@@ -69,6 +74,7 @@ hosts_up() {
 		echo "10.0.0.$i host$i" >>/etc/hosts
 		mkdir -p "/hosts/$i/etc/paxos" "/ext4/$i"/{srv,paxos}
 		read -r "holder[i]" < <(unshare -m -n bash -c 'echo $$; exec sleep 10000d' 2>&-)
+		echo "${holder[i]}" >"/hosts/$i.pid"
 		ip link add "v$i" up master br0 type veth peer name eth0 netns "${holder[i]}" &&
 			on "$i" "mount --bind etc/paxos /etc/paxos && mount --bind /ext4/$i/srv /srv &&
 				mount --bind /ext4/$i/paxos /var/lib/paxos &&

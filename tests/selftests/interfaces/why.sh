@@ -280,7 +280,7 @@ forgotten() { # an older image of its disk is put back
 		is_well 3 && px 3 -t 30 propose kv "not in the image" && stop_node 3 &&
 		dd if=/tmp/image of="$(raw_of 3)" bs=1M conv=fsync 2>/dev/null && rm /tmp/image &&
 		start_node 3 3 || return
-	comes_to 3 forgotten "knows a later state of this disk" "--node NEW --join --force" \
+	comes_to 3 forgotten "knows a later state of this disk" "--node NEW --join" \
 		"paxosctl member replace kv 3 NEW" && stop_node 3
 }
 

@@ -201,7 +201,7 @@ static void check_retire(struct guard *guard, const struct application *app)
 	if (!leaving || (guard->successor && !successor))
 		return;
 	if (!successor && application_small_voter(app, guard->node))
-		object(guard, REFUSED, PAXOS_MACHINE_TOO_SMALL " for application '%s', so updates could stop without node %u: replace that disk first",
+		object(guard, REFUSED, PAXOS_MACHINE_TOO_SMALL " for application '%s', so updates could stop without node %u: enlarge it first with paxosctl resize",
 		       application_small_voter(app, guard->node), app->name, guard->node);
 	if (successor && app->in_log && replica_small_journal(leaving) == successor->node)
 		object(guard, REFUSED, PAXOS_MACHINE_TOO_SMALL " for application '%s', unlike that of node %u: enlarge it first with paxosctl resize",

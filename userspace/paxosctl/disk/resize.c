@@ -406,5 +406,6 @@ COMMAND(resize, "resize", resize_run, CATEGORY_SPACE, "GROUP [DEVICE]",
 	"grow this node's journal, or move it to another device", .example = "kv --size 1G",
 	.options = resize_options, .changes = true,
 	.notes = "The node keeps its id and its log. It is stopped once that is safe, and is "
-		 "running when the command ends. DEVICE is a blank block device or a new file.",
+		 "running when the command ends. DEVICE is a blank block device or a new file. "
+		 "Run it on one host at a time: concurrent commands can stop a majority.",
 	.force = "stop the node even if the group needs it, and accept a misaligned DEVICE");

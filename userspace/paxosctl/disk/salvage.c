@@ -425,7 +425,7 @@ static int salvage_run(const struct args *args)
 	       inspect_find_device(&request.source[0], device) ?: salvage_disks(args, request);
 }
 
-COMMAND(salvage, "salvage", salvage_run, CATEGORY_RECOVERY, "DEVICE|GROUP",
+COMMAND(salvage, "salvage", salvage_run, CATEGORY_STEPS, "DEVICE|GROUP",
 	"start a new cluster from a disk after a majority is lost",
 	.example = "/dev/vdb --from node2.img --to /dev/vdc", .options = salvage_options,
 	.changes = true,

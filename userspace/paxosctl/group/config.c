@@ -273,7 +273,7 @@ static int config_new_run(const struct args *args)
 	return code;
 }
 
-COMMAND(config_new, "config new", config_new_run, CATEGORY_SETUP, "DEVICE ADDR:PORT...",
+COMMAND(config_new, "config new", config_new_run, CATEGORY_STEPS, "DEVICE ADDR:PORT...",
 	"print a configuration file for all hosts of a new group",
 	.example = "/dev/vdb a:7400 b:7400 c:7400 --key-file /etc/paxos/kv.key",
 	.options = config_new_options);

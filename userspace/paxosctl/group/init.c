@@ -324,7 +324,7 @@ static int init_run(const struct args *args)
 	return code;
 }
 
-COMMAND(init, "init", init_run, CATEGORY_SETUP, "GROUP|FILE",
+COMMAND(init, "init", init_run, CATEGORY_STEPS, "GROUP|FILE",
 	"format the configured disk if needed, and start the node", .example = "kv",
 	.options = init_options, .changes = true,
 	.notes = "A replacement disk needs --join and an id that the group has never used.",

@@ -173,14 +173,14 @@ static int key_drop_run(const struct args *args)
 	"or use key rotate instead. " \
 	"The key none means no encryption."
 
-COMMAND(key_add, "key add", key_add_run, CATEGORY_KEYS, "GROUP FILE|none",
+COMMAND(key_add, "key add", key_add_run, CATEGORY_STEPS, "GROUP FILE|none",
 	"accept a second key, until this node restarts", .example = "kv /etc/paxos/new.key",
 	.changes = true, .notes = KEY_NOTES);
-COMMAND(key_use, "key use", key_use_run, CATEGORY_KEYS, "GROUP ID|none",
+COMMAND(key_use, "key use", key_use_run, CATEGORY_STEPS, "GROUP ID|none",
 	"encrypt with an added key, until this node restarts", .example = "kv 5f3a9c01",
 	.changes = true, .notes = KEY_NOTES,
 	.force = "proceed even if a reachable member does not accept the key");
-COMMAND(key_drop, "key drop", key_drop_run, CATEGORY_KEYS, "GROUP ID|none",
+COMMAND(key_drop, "key drop", key_drop_run, CATEGORY_STEPS, "GROUP ID|none",
 	"stop accepting a key, until this node restarts", .example = "kv 5f3a9c01", .changes = true,
 	.notes = KEY_NOTES,
 	.force = "proceed even if a reachable member still encrypts with the key");

@@ -40,7 +40,6 @@
 #include "keys.h"
 #include "rekey.h"
 
-#define SUFFIX ".rotating"
 #define BACKGROUND_POLL_MS 500
 #define PATIENCE_MS 3000	/* for the other hosts' next step, without --timeout */
 
@@ -57,7 +56,7 @@ struct rotation {
 	struct ipc_status status;
 	bool running;
 	enum stage stage;
-	char key_path[PATH_MAX], new_path[PATH_MAX + sizeof(SUFFIX)];
+	char key_path[PATH_MAX], new_path[ROTATION_PATH_MAX];
 	uint32_t id;			/* of the new key, if the node is running */
 
 	bool moved;			/* the last call of advance() took a step */
@@ -69,12 +68,25 @@ static enum stage find_paths(const struct conf *conf, char key[PATH_MAX], char *
 	const char *first = conf->add.key_file, *next = conf->add.next_key_file;
 
 	if (next) {
-		sprintf(new, "%s" SUFFIX, strcpy(key, next));
+		sprintf(new, "%s" ROTATION_SUFFIX, strcpy(key, next));
 		if (!strcmp(first, new))
 			return STAGE_SENDING;
 	}
-	sprintf(new, "%s" SUFFIX, strcpy(key, first));
+	sprintf(new, "%s" ROTATION_SUFFIX, strcpy(key, first));
 	return next && !strcmp(next, new) ? STAGE_ACCEPTING : STAGE_SETTLED;
+}
+
+bool rotation_find(const char *file, char new_path[ROTATION_PATH_MAX], bool *sending)
+{
+	struct conf *conf = must(malloc(sizeof(*conf)));
+	enum stage stage = STAGE_SETTLED;
+	char key_path[PATH_MAX];
+
+	if (conf_peek(file, conf) && conf->add.key_file)
+		stage = find_paths(conf, key_path, new_path);
+	free(conf);
+	*sending = stage == STAGE_SENDING;
+	return stage != STAGE_SETTLED;
 }
 
 static const uint8_t *newest_key(const struct rotation *rotation)
@@ -343,7 +355,7 @@ static void finish_in_background(const struct conf *conf, const char *new_path)
 
 void rotation_resume(const struct conf *conf)
 {
-	char key_path[PATH_MAX], new_path[PATH_MAX + sizeof(SUFFIX)];
+	char key_path[PATH_MAX], new_path[ROTATION_PATH_MAX];
 	pid_t child;
 
 	if (!conf->add.key_file)
@@ -456,5 +468,5 @@ COMMAND(key_rotate, "key rotate", key_rotate_run, CATEGORY_KEYS, "GROUP FILE",
 	.changes = true,
 	.notes = "FILE holds the new key, as genkey prints it. The command updates the key file. "
 		 "It returns without waiting for the other hosts, and this host drops the old key "
-		 "by itself once every member uses the new one.",
+		 "by itself once every member uses the new one. Until then, status --strict fails.",
 	.force = "do not wait for unreachable members, which are then cut off");

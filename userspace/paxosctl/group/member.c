@@ -215,6 +215,18 @@ static const char *op_name(unsigned int op)
 	return "replace";
 }
 
+/* A removal neither stops the node nor revokes its key. */
+static void print_after_removal(const struct change *change)
+{
+	const struct ipc_member_change *request = &change->request;
+	struct ipc_status status;
+
+	printf("do: if node %u still runs, stop its application, then on its host: paxosctl retire %s\n",
+	       request->node, request->group);
+	if (!ipc_status(change->queued.ipc, request->group, &status) && status.keys.key)
+		puts("do: then revoke that host's key: see \"Rotate the key\" in the security guide");
+}
+
 static void print_changed(const struct change *change, uint64_t slot)
 {
 	const struct ipc_member_change *request = &change->request;
@@ -240,6 +252,8 @@ static void print_changed(const struct change *change, uint64_t slot)
 		break;
 	}
 	printf(" (configuration of slot %" PRIu64 ")\n", slot);
+	if (request->op == PAXOS_MEMBER_REMOVE && !change->held)
+		print_after_removal(change);
 }
 
 static void print_changed_json(const struct change *change, uint64_t slot)
@@ -414,15 +428,15 @@ static int member_list_run(const struct args *args)
 
 COMMAND(member_list, "member list", member_list_run, CATEGORY_MEMBERS, "GROUP",
 	"list the members of a group", .example = "kv");
-COMMAND(member_add, "member add", member_add_run, CATEGORY_MEMBERS, "GROUP ID ADDR:PORT",
+COMMAND(member_add, "member add", member_add_run, CATEGORY_STEPS, "GROUP ID ADDR:PORT",
 	"add a running node, formatted with --join, as a learner", .example = "kv 4 10.0.0.4:7400",
 	.changes = true);
-COMMAND(member_promote, "member promote", member_promote_run, CATEGORY_MEMBERS, "GROUP ID",
+COMMAND(member_promote, "member promote", member_promote_run, CATEGORY_STEPS, "GROUP ID",
 	"make a learner a voter, once it has caught up", .example = "kv 4", .changes = true);
 COMMAND(member_remove, "member remove", member_remove_run, CATEGORY_MEMBERS, "GROUP ID",
 	"remove a node permanently; its id cannot be reused", .example = "kv 3", .changes = true,
 	.force = "proceed even if the quorum or an application's state would be lost");
-COMMAND(member_replace, "member replace", member_replace_run, CATEGORY_MEMBERS, "GROUP OLD NEW",
+COMMAND(member_replace, "member replace", member_replace_run, CATEGORY_STEPS, "GROUP OLD NEW",
 	"make learner NEW a voter, and remove OLD permanently", .example = "kv 3 4",
 	.changes = true,
 	.force = "proceed even if the quorum or an application's state would be lost");

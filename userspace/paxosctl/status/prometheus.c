@@ -23,6 +23,7 @@
 #include "prometheus.h"
 #include "services.h"
 #include "../cli/text.h"
+#include "unfinished.h"
 #include "verdict.h"
 
 struct metric {
@@ -278,6 +279,11 @@ static void print_degraded(const struct metric *metric, const struct observed *g
 	sample(metric, group, group->verdict.degraded);
 }
 
+static void print_unfinished(const struct metric *metric, const struct observed *group)
+{
+	labelled(metric, group, "procedure", "key-rotation", !!unfinished_rotation(&group->status));
+}
+
 static void print_peer_can_vote(const struct metric *metric, const struct observed *group)
 {
 	const struct ipc_status *status = &group->status;
@@ -493,8 +499,10 @@ static const struct metric metrics[] = {
 	  "Further voter failures that the group survives; negative without a quorum.",
 	  print_tolerance, 0 },
 	{ "paxos_degraded", "gauge",
-	  "1 if a voter cannot vote, a link or an address has failed, or an application is impaired.",
+	  "1 if a voter cannot vote, or status shows the group as degraded for another reason.",
 	  print_degraded, 0 },
+	{ "paxos_unfinished", "gauge", "1 if a member has begun this procedure, and not ended it.",
+	  print_unfinished, 0 },
 	GAUGES_THROUGH(FIELD(quorum.can_vote)),
 	{ "paxos_peer_can_vote", "gauge", "1 if another voter is able to vote.",
 	  print_peer_can_vote, 0 },

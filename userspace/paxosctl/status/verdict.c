@@ -13,6 +13,7 @@
 #include "../application/application.h"
 #include "../group/restart.h"
 #include "../lock/table.h"
+#include "unfinished.h"
 #include "verdict.h"
 
 bool verdict_unrestored(const struct ipc_status *status, const struct ipc_claim *claim)
@@ -152,7 +153,7 @@ static struct finding examine_locks(const struct ipc_status *status)
 	return finding;
 }
 
-/* Writes what is wrong with the applications, in parts that begin with "; ". */
+/* Writes what is wrong apart from the voters, in parts that begin with "; ". */
 static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 {
 	FILE *file = must(fmemopen(text, size, "w"));
@@ -183,6 +184,7 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 					app.name);
 		}
 	}
+	unfinished_list(status, file);
 	fclose(file);
 	text[size - 1] = '\0';
 }

@@ -3,26 +3,33 @@
  * What to do when nothing is chosen.
  *
  * The module says why (status: the reason code); what to type about it is said
- * here, where commands and the group's name are known.  Each line is a sentence that
- * can be read alone; those that name a command name it in full.
+ * here, where commands and the group's name are known.  A line has at most one command.  One that
+ * begins with "then" continues the previous line, under the same condition.  No line has --force:
+ * a command that needs it first says what would be lost.
  */
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "../../lib/history.h"
 #include "../application/advice.h"
 #include "../application/application.h"
+#include "../group/conf.h"
 #include "../group/keys.h"
+#include "../group/restart.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "paxos/version.h"
+#include "unfinished.h"
 #include "verdict.h"
 #include "why.h"
 
-#define LINE_MAX_BYTES (512 + SHELL_TEXT_MAX)
+#define LINE_MAX_BYTES (512 + 2 * SHELL_TEXT_MAX)
+#define ERASE "erase its disk (confirm that if the command asks)"
 
 /* The node's device as an argument of a command.  It is valid until the end of the block. */
 #define DEVICE_ARGUMENT(status) text_shell((status)->device, (char[SHELL_TEXT_MAX]) { 0 })
@@ -36,6 +43,24 @@ void say(json_t *list, const char *format, ...)
 	vsnprintf(line, sizeof(line), format, arguments);
 	va_end(arguments);
 	json_array_append_new(list, json_text(line));
+}
+
+static bool has_file(const struct ipc_status *status)
+{
+	char path[PATH_MAX];
+
+	return restart_find_file(status, path) && !access(path, F_OK);
+}
+
+const char *why_file(const struct ipc_status *status, char text[SHELL_TEXT_MAX])
+{
+	char path[PATH_MAX], standard[PATH_MAX];
+
+	snprintf(standard, sizeof(standard), CONF_FOLDER "/%s.conf", status->group);
+	if (!restart_find_file(status, path) || device_same(path, standard))
+		return status->group;
+	snprintf(text, SHELL_TEXT_MAX, "%s", text_shell(path, (char[SHELL_TEXT_MAX]) { 0 }));
+	return text;
 }
 
 /* This node's address for use on another host: a placeholder if it listens on a wildcard. */
@@ -96,13 +121,54 @@ static void say_peers(json_t *list, const struct ipc_status *status)
 			if (!is_unsent(status, peer))
 				say_missing(list, status, peer);
 		} else if (peer->health == PAXOS_HEALTH_FORGOTTEN) {
-			say(list, "node %u has lost durable state and cannot vote; once there is a quorum, add a node NEW, then: paxosctl member replace %s %u NEW",
-			    peer->node, status->group, peer->node);
+			say(list, "node %u has lost durable state and cannot vote; for advice, run on that node: paxosctl status %s",
+			    peer->node, status->group);
 		} else if (peer->reason_code || peer->full) {
 			say(list, "node %u cannot vote (%s); for advice, run on that node: paxosctl status %s",
 			    peer->node, peer_obstacle(peer), status->group);
 		}
 	}
+}
+
+/* The HOST argument of join, or NULL if this node has to be added with the manual steps. */
+static const char *join_host(const struct ipc_status *status, char text[ADDRESS_TEXT_MAX])
+{
+	bool old = false, current = false;
+
+	if (!status->keys.key || !has_file(status))
+		return NULL;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
+		bool answers = at->version >= PAXOS_VERSION_CODE_OF(0, 4, 0);
+
+		if (answers && at->can_vote && at->address.family)
+			return address_print(&at->address, text);
+		current |= answers;
+		old |= at->version && !answers;
+	}
+	return old && !current ? NULL : "OTHER_HOST";
+}
+
+static void say_stop(json_t *list, const struct ipc_status *status, const char *when)
+{
+	say(list, "%s, stop this node: paxosctl down %s", when, status->group);
+}
+
+static void say_replace_manually(json_t *list, const struct ipc_status *status, bool expendable)
+{
+	char cluster[UUID_TEXT_MAX], address[ADDRESS_TEXT_MAX];
+
+	say(list, "then %s, with an id NEW that the group has never used: paxosctl format %s --cluster %s --node NEW --join",
+	    expendable ? ERASE : "format a blank DEVICE",
+	    expendable ? DEVICE_ARGUMENT(status) : "DEVICE", text_uuid(status->cluster, cluster));
+	if (has_file(status))
+		say(list, "then update the configuration file for node NEW and start it: paxosctl up %s",
+		    FILE_ARGUMENT(status));
+	else
+		say(list, "then start node NEW from that disk, with this node's settings and peers");
+	say(list, "then, on a member: paxosctl member add %s NEW %s", status->group,
+	    own_address(status, address));
+	say(list, "then, on a member: paxosctl member replace %s %u NEW", status->group,
+	    status->node);
 }
 
 /*
@@ -111,20 +177,21 @@ static void say_peers(json_t *list, const struct ipc_status *status)
  */
 static void say_replace(json_t *list, const struct ipc_status *status, bool expendable)
 {
-	char cluster[UUID_TEXT_MAX], address[ADDRESS_TEXT_MAX];
+	char address[ADDRESS_TEXT_MAX];
+	const char *host = join_host(status, address);
 
-	text_uuid(status->cluster, cluster);
-	if (expendable)
-		say(list, "reformat this node with an id NEW that the group has never used: paxosctl down %s; paxosctl format %s --cluster %s --node NEW --join --force",
-		    status->group, DEVICE_ARGUMENT(status), cluster);
+	if (!expendable)
+		say(list, "keep %s, which may hold the only copy of some values", status->device);
+	say_stop(list, status, expendable ? "to join as a new member" :
+		 "to join as a new member if the other voters have a quorum");
+	if (!host)
+		say_replace_manually(list, status, expendable);
+	else if (expendable)
+		say(list, "then " ERASE " and join: paxosctl join %s %s", FILE_ARGUMENT(status),
+		    host);
 	else
-		say(list, "keep %s, which may hold the only copy of some values; if the other voters have a quorum, replace this node using a blank DEVICE and an unused id NEW: paxosctl down %s; paxosctl format DEVICE --cluster %s --node NEW --join",
-		    status->device, status->group, cluster);
-	say(list, "update the configuration file for node NEW and start it: paxosctl up %s",
-	    status->group);
-	say(list, "then, on a member: paxosctl member add %s NEW %s; paxosctl member replace %s %u NEW; with a key and a configuration file, this takes all of those steps: paxosctl down %s; paxosctl join %s %s",
-	    status->group, own_address(status, address), status->group, status->node,
-	    status->group, status->group, expendable ? "--force" : "--device DEVICE");
+		say(list, "then join with a blank DEVICE: paxosctl join %s %s --device DEVICE",
+		    FILE_ARGUMENT(status), host);
 }
 
 /* The node has never taken part in a group, so its disk holds no value. */
@@ -143,8 +210,13 @@ static void say_rebuild(json_t *list, const struct ipc_status *status, const cha
 		    when);
 		return;
 	}
-	say(list, "%s, stop all nodes and rebuild the log on a BLANK device; to see what can be recovered, with --from DISK for each other member's disk: paxosctl down %s; paxosctl salvage %s --to BLANK; with a configuration file, use this instead: paxosctl recover %s [DISK]... --to BLANK",
-	    when, status->group, DEVICE_ARGUMENT(status), status->group);
+	say(list, "%s, stop every node: paxosctl down %s", when, status->group);
+	if (has_file(status))
+		say(list, "then see what can be rebuilt on a BLANK device, with each other member's DISK: paxosctl recover %s [DISK]... --to BLANK",
+		    FILE_ARGUMENT(status));
+	else
+		say(list, "then see what can be rebuilt on a BLANK device, with --from DISK for each other member's disk: paxosctl salvage %s --to BLANK",
+		    DEVICE_ARGUMENT(status));
 }
 
 /* Otherwise this disk may be the only one with the slots after an application's snapshot. */
@@ -177,8 +249,8 @@ static void say_state_lost(json_t *list, const struct ipc_status *status)
 
 static void say_restart(json_t *list, const struct ipc_status *status, const char *when)
 {
-	say(list, "%s, restart this node: paxosctl down %s; paxosctl up %s", when, status->group,
-	    status->group);
+	say_stop(list, status, when);
+	say(list, "then start it again: paxosctl up %s", FILE_ARGUMENT(status));
 }
 
 /* Is this a tie-breaker whose log may be the second copy of what an absent server lacks? */
@@ -300,12 +372,12 @@ static void say_refused(json_t *list, const struct ipc_status *status,
 		    address, stray->node, status->group, stray->node, address);
 		break;
 	case PAXOS_REFUSAL_REMOVED:
-		say(list, "%s claims to be node %u, which was removed; on that host: paxosctl down %s",
-		    address, stray->node, status->group);
+		say(list, "%s claims to be node %u, which was removed; on that host: paxosctl %s %s",
+		    address, stray->node, has_file(status) ? "retire" : "down", status->group);
 		break;
 	case PAXOS_REFUSAL_STALE:
-		say(list, "%s runs node %u from a stale disk copy; if the current disk is lost, add a node NEW, then: paxosctl member replace %s %u NEW",
-		    address, stray->node, status->group, stray->node);
+		say(list, "%s runs node %u from a stale disk copy; for advice, run on that host: paxosctl status %s",
+		    address, stray->node, status->group);
 		break;
 	case PAXOS_REFUSAL_DISK:
 		say(list, "%s claims to be node %u and is refused (%s): stop the duplicate; a new disk must join with a new node id",
@@ -391,6 +463,7 @@ static void say_strays(json_t *list, const struct ipc_status *status)
 /* The way out that is left where a majority never comes back. */
 static void say_salvage(json_t *list, const struct ipc_status *status)
 {
+	static const char when[] = "only if the disks of a majority are permanently lost";
 	unsigned int gone = 0;
 
 	for (unsigned int i = 0; i < status->peers; i++) {
@@ -401,9 +474,25 @@ static void say_salvage(json_t *list, const struct ipc_status *status)
 	}
 	if (!status->voters || gone + status->voters / 2 < status->voters)
 		return;
-	say(list, "only if the disks of a majority are permanently lost, see how this node can continue alone: paxosctl down %s; paxosctl salvage %s; with a configuration file, use this instead: paxosctl recover %s",
-	    status->group, DEVICE_ARGUMENT(status), status->group);
+	if (has_file(status)) {
+		say(list, "%s, see how this node can continue alone: paxosctl recover %s", when,
+		    FILE_ARGUMENT(status));
+	} else {
+		say_stop(list, status, when);
+		say(list, "then see how it can continue alone: paxosctl salvage %s",
+		    DEVICE_ARGUMENT(status));
+	}
 	applications_advise_keep(list, status);
+}
+
+static void say_join_blank(json_t *list, const struct ipc_status *status)
+{
+	char address[ADDRESS_TEXT_MAX];
+	const char *host = join_host(status, address);
+
+	say_stop(list, status, "to join a group that already exists");
+	say(list, "then " ERASE " and join: paxosctl %s %s %s", host ? "join" : "init",
+	    FILE_ARGUMENT(status), host ?: "--join");
 }
 
 /* Advice for a node that the group has not admitted.  Returns false for other reasons. */
@@ -422,8 +511,8 @@ static bool say_admission(json_t *list, const struct ipc_status *status, unsigne
 		say(list, "all initial voters must be formatted with the same voter list; compare on each node: paxosctl member list %s",
 		    group);
 		if (is_blank(status))
-			say(list, "only if this node's list is the wrong one, correct its configuration file, then: paxosctl init %s --force",
-			    group);
+			say(list, "only if this node's list is the wrong one, correct its configuration file and "
+			    ERASE ": paxosctl init %s", FILE_ARGUMENT(status));
 		break;
 	case PAXOS_REASON_JOIN_NO_CONTACT:
 		say(list, "check that the members are running, that this node has their addresses and key, and that UDP passes in both directions");
@@ -443,8 +532,7 @@ static bool say_admission(json_t *list, const struct ipc_status *status, unsigne
 		say(list, "on a member: paxosctl member add %s %u %s", group, status->node,
 		    own_address(status, address));
 	else if (is_blank(status))
-		say(list, "to add this node to a group that already exists, reformat its empty disk: paxosctl down %s; paxosctl init %s --join --force",
-		    group, group);
+		say_join_blank(list, status);
 	else
 		say(list, "compare the membership here and on the other nodes: paxosctl member list %s",
 		    group);
@@ -458,8 +546,9 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 
 	switch (reason) {
 	case PAXOS_REASON_REMOVED:
-		say(list, "this node was removed from the group; stop its application, then: systemctl disable --now paxos@%s, or without systemd: paxosctl down %s",
-		    status->group, status->group);
+		say(list, "this node was removed from the group; stop its application, then: paxosctl %s %s",
+		    has_file(status) ? "retire" : "down",
+		    has_file(status) ? FILE_ARGUMENT(status) : status->group);
 		return true;
 	case PAXOS_REASON_STALE_DISK:
 		say(list, "%s is a stale copy: start from the current disk of node %u if it still exists",
@@ -618,6 +707,7 @@ json_t *why_advice_json(const struct ipc_status *status)
 		say_room(list, status);
 	say_strays(list, status);
 	keys_advise(list, status);
+	unfinished_advise(list, status);
 	return list;
 }
 

@@ -6,6 +6,7 @@ placeholders, and decides conditions such as "if it has moved" from its own reco
 In a fault seed or a group with libpaxos, advice that is not listed here is a failure.
 """
 
+import itertools
 import os
 import re
 import signal
@@ -29,6 +30,32 @@ def advance_claim(group, node, slot):
         group.must(node, f"claim set kv app {slot}")
 
 
+def confirming(group, node, command, kill_at=None):
+    """Run a command that is meant to erase the disk, and add --force if it asks for that."""
+    for line in command, f"{command} --force":
+        process = node.host.paxosctl.spawn(line, kill_at)
+        text = process.communicate()[0].decode()
+        transcript.note(f"{node}: paxosctl {line}: exit {process.returncode}: {text}")
+        if process.returncode in (0, -signal.SIGKILL):
+            return
+        if "--force" not in text:
+            break
+    raise Failure("advice", f"{node} advises a command that fails: {command}: {text}")
+
+
+def run_join(group, node, command):
+    """The command is interrupted while the operator starts the program or installs a snapshot."""
+    confirming(group, node, command, kill_at="catch-up")
+    node.id, node.config = node.host.status()["node"], node.files[-1]
+    group.ids = itertools.count(max(next(group.ids), node.id + 1))
+    catch_up(group, node)
+    group.must(node, command)
+    if node not in group.voters:
+        group.voters.append(node)
+    node.files = []
+    group.distribute([node])
+
+
 # Each function below receives the node that printed a command, its status, and the match.
 # It returns whether it acted.
 
@@ -48,12 +75,15 @@ def rejoin(group, node, status, match):
     def fill(command):
         return command.replace("NEW", str(node.id)).replace("ADDRESS", node.host.address)
 
-    if match[1].startswith("init"):
-        group.start(node, match[1].replace(" kv", ""), may_fail=True)
+    if "DEVICE" in match[1]:
+        node.host.erase_disk()  # stands for installing a second, blank disk
+    command = fill(match[1]).replace("DEVICE", node.host.device)
+    if command.startswith("join"):
+        run_join(group, node, command.replace("OTHER_HOST", members[0].host.address))
+    elif command.startswith("init"):
+        group.start(node, "init --join --force", may_fail=True)
     else:
-        if "DEVICE" in match[1]:
-            node.host.erase_disk()  # stands for installing a second, blank disk
-        group.must(node, fill(match[1]).replace("DEVICE", node.host.device))
+        confirming(group, node, command)
         group.start(node)
     for command in re.findall(r"paxosctl (member (?:add|replace) kv \w+ [\w.:]*\w)",
                               " ".join(status["advice"])):
@@ -170,7 +200,8 @@ def free_directory(group, node, status, match):
 
 REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"paxosctl (format \S+ --cluster \S+ --node NEW --join(?: --force)?)", rejoin),
-    (r"paxosctl (init kv --join --force)", rejoin),
+    (r"paxosctl (init kv --join)", rejoin),
+    (r"^then .*paxosctl (join kv .*)", rejoin),
     (r"paxosctl (member add kv (\d+) [\d.]+:\d+)", add_member),
     (r"paxosctl ((?:member move|peer add) kv (\d+) (ADDRESS|[\d.]+:\d+))", correct_address),
     (r"^node (\d+) .*paxosctl (key add kv FILE) here", add_key),
@@ -179,7 +210,7 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"^only if this host is a tie-breaker .*paxosctl (snapshot-installed kv \d+)$", skip_ahead),
     (r"^to add space without discarding .*paxosctl (resize kv --size \w+)$", grow_journal),
     (r"^do not stop this node yet; .* write the journal back: (.*)", restore_journal),
-    (r"^after correcting the cause .*restart this node", restart_node),
+    (r"^after correcting the cause .*(?:stop|restart) this node", restart_node),
     (r"^application '\w+' on node (\d+) has failed (?:or hangs )?\(", restart_program),
     (r"^application '\w+' on node (\d+) is running, but has not reported", continue_program),
     (r"^application '\w+' on node (\d+) (?:is stopped|has failed or is busy)", start_program),
@@ -206,7 +237,13 @@ PASSIVE = re.compile("|".join((
     r"a write to \S+ failed .* repair the device",
     r"only if the disks of a majority are permanently lost",
     r"check this node's disk and its links",
-    r"after that, restart this node",
+    r"(after that|to join .*), (stop|restart) this node",
+    r"then (start it again|see what can be rebuilt)",
+    r"keep \S+, which may hold the only copy",
+    r"see dmesg and repair \S+, but keep its contents",
+    r"if the device has to be attached or mounted again",
+    r"(if )?the key rotation (waits|does not finish)",
+    r"(this node|node \d+) has (two keys|not finished joining)",
     r"bring back or replace the missing server",
     r"start a voter that may lead",
     r"the group knows node \d+ with a different disk",
@@ -214,8 +251,8 @@ PASSIVE = re.compile("|".join((
     r"compare the membership here",
     r"to see what was lost",
     r"keep the directories of application",
-    r"update the configuration file for node NEW",
-    r"then, on a member: paxosctl member add kv NEW",
+    r"(then )?update the configuration file for node NEW",
+    r"then, on a member: paxosctl member (add kv|replace kv \d+) NEW",
     r"\S+ is a stale copy: start from the current disk",
     r"\S+ (claims to be node|runs node \d+ from a stale|mistakes this node)",
     r"\S+(, the address of node \d+,)? belongs to another cluster",
@@ -304,6 +341,7 @@ def restore_health(group):
     for node in nodes:
         node.mistake = False
     for node in applicants:
-        group.must(group.voters[0], f"member promote kv {node.id}")
-        group.voters.append(node)
+        if node not in group.voters:
+            group.must(group.voters[0], f"member promote kv {node.id}")
+            group.voters.append(node)
     return troubled
