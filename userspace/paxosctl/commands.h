@@ -6,7 +6,7 @@
 #include "../lib/ipc.h"
 
 /* COMMAND() defines each of these beside its code. */
-extern const struct command create_command, join_command;
+extern const struct command create_command, join_command, retire_command;
 extern const struct command propose_command, learn_command, status_command, barrier_command,
 	sandbox_up_command, sandbox_stop_command, sandbox_start_command, sandbox_down_command,
 	config_new_command, config_check_command, config_diff_command, init_command, up_command,

@@ -20,7 +20,7 @@
 static const struct command *const commands[] = {
 	&propose_command, &learn_command, &status_command, &barrier_command, &sandbox_up_command,
 	&sandbox_stop_command, &sandbox_start_command, &sandbox_down_command,
-	&create_command, &join_command, &config_new_command,
+	&create_command, &join_command, &retire_command, &config_new_command,
 	&config_check_command, &config_diff_command, &init_command, &up_command, &down_command,
 	&lock_command, &locks_command, &move_command, &standby_command, &wait_command, &top_command,
 	&monitor_command, &stats_command, &bench_command, &member_list_command, &member_add_command,

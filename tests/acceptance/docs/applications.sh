@@ -28,7 +28,10 @@ within_20s() { # command...
 start_application() {
 	local server
 	case $application in
-	libpaxos) server=(kv kv /srv/data) ;;
+	libpaxos)
+		server=(kv kv /srv/data)
+		# restore.md has its reader add this option.
+		[ ! -e /srv/good.backup ] || server=(kv -i /srv/good.backup kv /srv/data) ;;
 	redis) server=(redis-server --port 7379 --dir /srv/data --save '' --hz 2
 		       --loadmodule /paxos.so kv keep 0) ;;
 	*) return 0 ;;

@@ -34,6 +34,7 @@ systemctl() {
 	"restart paxos@$group" | reboot)
 		stop_application && paxosctl down "$group" && paxosctl up "$group" &&
 			start_application ;;
+	"start kv" | "stop kv") "$1_application" ;;
 	"reload paxos@$group")
 		paxosctl up --reload "$group" ;;
 	*)

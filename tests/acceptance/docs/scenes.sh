@@ -43,6 +43,16 @@ restore_old_image() {
 		within_20s eval "paxosctl -j status kv | grep stale-disk"'
 }
 
+# Slot 42 has the mistake, and the snapshot includes it.
+make_mistake() {
+	echo kv:x:1234:1234::/: >>/etc/passwd && echo kv:x:1234: >>/etc/group && blank_hosts &&
+		create_group && on_each "1 2 3" 'start_application && within_20s ask "GET a"' || return
+	until [ "$(on 1 'paxosctl -b barrier kv')" -ge 40 ]; do
+		on 1 'ask "INCR a"' || return
+	done
+	on 1 'ask "SET greeting hello" && ask "SET greeting oops" && ask SAVE'
+}
+
 before() { # scene [application]
 	[ "${2-}" = "$application" ] || reusable=false
 	application=${2-}
@@ -51,6 +61,7 @@ before() { # scene [application]
 	use-a-file-as-the-disk | run-two-servers-and-a-tie-breaker) blank_hosts ;;
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | trim-the-log) new_group insecure ;;
+	restore) make_mistake ;;
 	*) $reusable || new_group ;;
 	esac || return
 	case $1 in
@@ -132,6 +143,9 @@ after() { # scene
 		propose_hello && works "1 2 3" &&
 			on 3 'paxosctl status kv | grep "this node does not lead"' ;;
 	change-an-address) works "1 2 3" && on 1 'paxosctl member list kv | grep 10.0.0.33' ;;
+	restore)
+		works "1 2 3" && on 1 'grep "^42 .* SET greeting oops" /srv/lost-writes.txt' &&
+			rm -r /ext4/?/srv/*.{old,backup,txt} ;;
 	add-a-node) works "1 2 3 4" ;;
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;

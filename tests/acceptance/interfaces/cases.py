@@ -378,6 +378,10 @@ STORY = [
     (1, "learn kv --follow --count 5", 0, Lines(ENTRY, 5)),
     (1, "learn kv --raw", 0, Text(r"(?s).*hello\nhello\na\nb\nc\n.*one\ntwo\nthree\n.*once\n")),
     (1, "learn kv --from 999999", 0, Text("")),
+    (1, "learn kv --decode", 0, Lines(ENTRY)),
+    (1, "learn kv --since 2025-03-14", 5, "no entry of libpaxos"),
+    (1, "learn kv --since 2025-02-30", 1, "--since expects a local time"),
+    (1, "learn kv --decode --raw", 1, "cannot be combined"),
     (1, "learn kv -f", 1, "--follow"),
     (1, "learn kv --from 0", 1, "--from expects a positive number"),
     (1, "learn kv --count x", 1, "--count expects"),
@@ -416,6 +420,7 @@ STORY = [
     "nsenter --net=/run/netns/n1 kv kv /tmp/data >/dev/null 2>&1 &"
     " comes_true 60 px 1 compare kv",
     (1, "compare kv", 0, COMPARED),
+    (1, "learn kv --since 2001-01-01 --count 1", 0, Lines({**ENTRY, "time_ms": int, "values": []}, 1)),
     (1, "compare kv -b", 0, Text("equal\n")),
     (1, "backup kv /tmp/data /tmp/backup", 0, BACKED_UP),
     (1, "backup kv /tmp/data /tmp/backup --force", 2, "never replaces a file"),
@@ -708,7 +713,8 @@ STORY = [
     (4, "recover /tmp/solo/solo.conf --force", 0,
      {**STEPS, "changed": False, "group": "solo", "node": 1, "cluster": UUID, "device": "/tmp/solo.img",
       "identical": int}),
-    "px 4 down solo",
+    (4, "retire /tmp/solo/solo.conf", 2, "retiring it loses its vote and its log"),
+    (4, "retire /tmp/solo/solo.conf --force", 0, {**STEPS, "group": "solo", "kept": [str]}),
 
     # A module that is installed but does not load.  Lockdown lasts until the guest stops.
     "px 3 down kv; rmmod paxos && echo extra/paxos.ko: >>/lib/modules/$(uname -r)/modules.dep",

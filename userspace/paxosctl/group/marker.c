@@ -46,6 +46,11 @@ void marker_configured(struct marker *marker, const uint8_t cluster[16], uint16_
 	set_path(marker, cluster, node, "configured", "");
 }
 
+void marker_removed(struct marker *marker, const uint8_t cluster[16], uint16_t node)
+{
+	set_path(marker, cluster, node, "removed", "");
+}
+
 void marker_retired(struct marker *marker, const uint8_t cluster[16], uint16_t node,
 		    uint32_t key)
 {

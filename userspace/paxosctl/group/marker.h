@@ -16,6 +16,8 @@ struct marker {
 void marker_started(struct marker *marker, const uint8_t cluster[16], uint16_t node);
 /* A link to the file from which that node was last started or reloaded. */
 void marker_configured(struct marker *marker, const uint8_t cluster[16], uint16_t node);
+/* That node was removed from its group, and "paxosctl retire" has not finished. */
+void marker_removed(struct marker *marker, const uint8_t cluster[16], uint16_t node);
 /* The administrator has dropped @key (0: none) from that node. */
 void marker_retired(struct marker *marker, const uint8_t cluster[16], uint16_t node,
 		    uint32_t key);

@@ -19,6 +19,7 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 #include "../../../include/paxos/lost.h"
+#include "decode.h"
 
 #define POLL_MS 1000		/* between looks without news: a restart makes none */
 #define RETRY_MS 50
@@ -39,6 +40,9 @@ struct learn {
 	uint64_t count;		/* slots still to print; 0: no limit */
 	bool follow;
 	bool raw;
+	bool decode;
+	int64_t since_ms;	/* --since, until an entry has reached it; then 0 */
+	bool saw_earlier;	/* the search began before that time, or at slot 1 */
 	bool done;		/* --count reached */
 	uint64_t generation;	/* 0: not known yet */
 	uint8_t cluster[16];	/* of that generation; with follow only */
@@ -67,7 +71,7 @@ static bool is_lost(const struct ipc_entry *entry)
 	return paxos_slot_is_lost(entry->type, entry->origin, entry->ballot);
 }
 
-static void print_json_entry(const struct ipc_entry *entry)
+static void print_json_entry(const struct ipc_entry *entry, const struct decoded *decoded)
 {
 	char ballot[BALLOT_TEXT_MAX];
 	json_t *json = json_pack("{s:I,s:s,s:i,s:s}", "slot", (json_int_t)entry->slot,
@@ -76,6 +80,8 @@ static void print_json_entry(const struct ipc_entry *entry)
 
 	if (entry->type == PAXOS_ENTRY_VALUE)
 		text_json_value(json, entry->value, entry->length);
+	if (decoded)
+		decode_json(json, *decoded);
 	print_json(json);
 }
 
@@ -112,13 +118,19 @@ static void print_noops(struct learn *learn)
 
 static void print_entry(struct learn *learn, const struct ipc_entry *entry)
 {
+	struct decoded decoded;
+	bool known = learn->decode && decode_entry(entry, &decoded);
+
 	if (learn->raw) {
 		if (entry->type == PAXOS_ENTRY_VALUE) {
 			fwrite(entry->value, 1, entry->length, stdout);
 			putchar('\n');
 		}
 	} else if (settings.json) {
-		print_json_entry(entry);
+		print_json_entry(entry, known ? &decoded : NULL);
+	} else if (known) {
+		print_noops(learn);
+		decode_print(entry, decoded);
 	} else if (entry->type == PAXOS_ENTRY_NOOP && !settings.brief) {
 		if (is_lost(entry) != is_lost(&learn->noop))
 			print_noops(learn);
@@ -128,6 +140,24 @@ static void print_entry(struct learn *learn, const struct ipc_entry *entry)
 		print_noops(learn);
 		print_line(entry);
 	}
+}
+
+/* The hosts' clocks may differ, so every entry after the first match is printed. */
+static void seek_time(struct learn *learn, const struct ipc_entry *entry)
+{
+	struct decoded decoded;
+
+	learn->saw_earlier |= entry->slot == 1;
+	if (!decode_entry(entry, &decoded))
+		return;
+	if (decoded.head.clock_ms < learn->since_ms) {
+		learn->saw_earlier = true;
+		return;
+	}
+	learn->since_ms = 0;
+	if (!learn->saw_earlier)
+		warning("slots before %" PRIu64 " may also be from that time or later, but are trimmed or were not read",
+			entry->slot);
 }
 
 static int on_head(void *context, const struct ipc_log *log)
@@ -150,10 +180,14 @@ static int on_entry(void *context, const struct ipc_entry *entry)
 		return 0;
 	if (entry->slot > learn->cursor)
 		return CUT_GAP;
-	print_entry(learn, entry);
+	if (learn->since_ms)
+		seek_time(learn, entry);
 	learn->cursor++;
 	learn->gap = 0;
 	learn->waits_us = 0;
+	if (learn->since_ms)
+		return 0;
+	print_entry(learn, entry);
 	if (learn->count && !--learn->count)
 		learn->done = true;
 	return 0;
@@ -278,8 +312,8 @@ static int pull(struct learn *learn, bool *again)
 		.head = on_head,
 		.entry = on_entry,
 	};
-	uint64_t from = learn->cursor;
-	int error = ipc_learn(learn->ipc, learn->group, learn->cursor, learn->count, &reader);
+	uint64_t from = learn->cursor, count = learn->since_ms ? 0 : learn->count;
+	int error = ipc_learn(learn->ipc, learn->group, learn->cursor, count, &reader);
 
 	print_noops(learn);
 	*again = error;
@@ -343,6 +377,8 @@ static int learn_all(struct learn *learn)
 		if (ipc_learned_wait(learn->ipc, POLL_MS))
 			sleep_ms(RETRY_MS);
 	}
+	if (!code && !gone && learn->since_ms)
+		return fail(EXIT_MISSING, "this node has no entry of libpaxos from that time or later");
 	return code;
 }
 
@@ -352,6 +388,9 @@ static const struct option_row learn_options[] = {
 	{ "count", "N", "stop after N slots", AS_NUMBER(count, 1, INT64_MAX) },
 	{ "follow", NULL, "keep printing new slots", AS_FLAG(follow) },
 	{ "raw", NULL, "print only the values, each followed by a newline", AS_FLAG(raw) },
+	{ "decode", NULL, "show the times and values of a libpaxos program", AS_FLAG(decode) },
+	{ "since", "TIME", "decode, and start at 'YYYY-MM-DD HH:MM'",
+	  AS(decode_parse_time, since_ms) },
 	{ 0 },
 };
 
@@ -362,6 +401,9 @@ static int learn_run(const struct args *args)
 
 	if (!code && args->force)
 		code = args_fail(args, "-f means --force, which learn does not accept: use --follow to wait for new values");
+	learn.decode |= !!learn.since_ms;
+	if (!code && learn.raw && learn.decode)
+		code = args_fail(args, "--raw cannot be combined with --decode or --since");
 	if (code)
 		return code;
 	learn.group = args->word[0];

@@ -110,6 +110,19 @@ static int open_files(struct job *job, const char *file)
 	return EXIT_DONE;
 }
 
+/* A snapshot after --through is not needed if this node has its whole log. */
+static int ignore_snapshot(struct job *job)
+{
+	struct snap *from = &job->writer.from;
+
+	if (!job->queued.group || job->status.first > 1 ||
+	    history_match(&job->status.lineage, from->header.log, job->through) != HISTORY_SAME)
+		return -ERANGE;
+	snap_close(from);
+	*from = (struct snap){ .fd = -1, .tail = -1, .buffer = job->buffer };
+	return 0;
+}
+
 static int open_snapshot(struct job *job)
 {
 	const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK;
@@ -135,7 +148,7 @@ static int open_snapshot(struct job *job)
 	job->inode = status.st_ino;
 	error = snap_read_header(&from->header, from->fd);
 	if (!error && job->through && from->header.slot > job->through)
-		return -ERANGE;
+		return ignore_snapshot(job);
 	return error || job->directory < 0 ? error : backup_open_tail(from, job->directory);
 }
 
@@ -464,6 +477,8 @@ static void print_result(const struct job *job)
 	else
 		output_line("%s: %" PRIu64 " bytes, through slot %" PRIu64 "%s", job->target.path,
 			    bytes, slot, job->complete ? "" : "; any later values are not in it");
+	if (!settings.json && !settings.brief && job->through && slot < job->status.delivered)
+		output_line("to go back to that slot, import it into a new group, as restore.md describes: this group would apply the later values again");
 }
 
 static int run(struct job *job, const char *file)
