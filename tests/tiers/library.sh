@@ -24,7 +24,7 @@ add_tier lab library-powercuts 500 "The key-value and SQLite examples survive po
 add_tier lab library-upgrade 160 "Programs and directories of 0.2.0, a rolling upgrade from 0.1.0,
 	and 80 submitters."
 add_tier lab library-saturation 40 "A load that saturates the CPU makes no host unable to serve."
-add_tier lab library-enroll 40 "create and join with a group of libpaxos programs."
+add_tier lab library-enroll 60 "create, join and a restore with a group of libpaxos programs."
 add_tier long library-sqlite-scale 1200 "Restarts and snapshot pauses of the SQLite example with 50
 	and 500 MB."
 
@@ -43,7 +43,7 @@ tier_library-database() { tests/library/database/run; }
 tier_library-model() { make -s -C tests/library check; }
 tier_library() { library_tests full 900 "conformance campaign"; }
 tier_library-health() { library_tests full 900 health; }
-tier_library-enroll() { library_tests full 600 enroll; }
+tier_library-enroll() { library_tests full 600 "enroll restore"; }
 tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
 
 tier_library-saturation() {
