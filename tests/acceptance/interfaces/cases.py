@@ -420,7 +420,8 @@ STORY = [
     "nsenter --net=/run/netns/n1 kv kv /tmp/data >/dev/null 2>&1 &"
     " comes_true 60 px 1 compare kv",
     (1, "compare kv", 0, COMPARED),
-    (1, "learn kv --since 2001-01-01 --count 1", 0, Lines({**ENTRY, "time_ms": int, "values": []}, 1)),
+    (1, "learn kv --since 2001-01-01 --count 1", 0,
+     Lines({**ENTRY[1], "time_ms": int, "values": []}, 1)),
     (1, "compare kv -b", 0, Text("equal\n")),
     (1, "backup kv /tmp/data /tmp/backup", 0, BACKED_UP),
     (1, "backup kv /tmp/data /tmp/backup --force", 2, "never replaces a file"),
