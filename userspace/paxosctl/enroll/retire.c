@@ -351,7 +351,7 @@ static int retire_configured(struct retirement *job, const char *name, bool forc
 	       step_finish(result(job), "group %s: retired from this host", job->conf.group);
 }
 
-static int retire(struct retirement *job, const char *name, bool force)
+static int retire_group(struct retirement *job, const char *name, bool force)
 {
 	const struct conf *conf = &job->conf;
 	int lock, code;
@@ -384,7 +384,7 @@ static int retire_run(const struct args *args)
 	step_reset();
 	job->kept = json_array();
 	code = args_words(args, 1, 1) ?: conf_locate(args->word[0], &job->conf) ?:
-	       retire(job, args->word[0], args->force);
+	       retire_group(job, args->word[0], args->force);
 	json_decref(job->kept);
 	explicit_bzero(job, sizeof(*job));
 	free(job);
