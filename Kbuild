@@ -21,7 +21,7 @@ paxos-y := $(addprefix kmod/, \
 	request.o trace.o)
 paxos-y += $(addprefix kmod/engine/, \
 	backing.o claims.o disktest.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o \
-	receive.o reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
+	profiles.o receive.o reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
 paxos-y += $(addprefix kmod/machine/, \
 	api.o checkpoints.o driver.o link.o sm.o space.o updates.o)
 paxos-y += $(addprefix kmod/status/, \

@@ -105,6 +105,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	group->mode = request->mode;
 	group->learn = request->learn;
 	group->gid = request->gid;
+	memcpy(group->profiles.gid, request->gid_name, sizeof(group->profiles.gid));
 	group->gid_snapshots = request->gid_snapshots;
 	group->exclusive = request->exclusive;
 	group->kernel = request->kernel;
@@ -301,6 +302,7 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 	add_initial_keys(group);
 	paxos_claims_load(group);
 	paxos_reports_load(group);
+	paxos_profiles_load(group);
 	err = check_application(group, extack);
 	if (err)
 		return err;

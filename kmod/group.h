@@ -29,6 +29,7 @@
 #include "engine/engine.h"
 #include "engine/handover.h"
 #include "engine/join.h"
+#include "engine/profiles.h"
 #include "engine/reports.h"
 #include "engine/resume.h"
 #include "engine/retain.h"
@@ -126,6 +127,7 @@ struct paxos_group {
 	struct paxos_retain retain;
 	struct paxos_claims claims;
 	struct paxos_reports reports;
+	struct paxos_profiles profiles;
 	struct paxos_channels channels;
 	struct paxos_learners learners;
 	struct paxos_machine_link link;
@@ -195,6 +197,7 @@ struct paxos_group_request {
 	u8 role;			/* enum paxos_role that the caller expects; 0: any */
 	u16 node;			/* node that the device must belong to; 0: any */
 	kgid_t gid;			/* or INVALID_GID */
+	char gid_name[PAXOS_NAME_MAX + 1];
 	bool gid_snapshots;		/* @gid may also trim and install snapshots */
 	bool exclusive;			/* the log is reserved for a kernel module */
 	u8 kernel;			/* enum paxos_kernel, or 0 */

@@ -1003,6 +1003,18 @@ attribute-sets:
         doc: >-
           As EXCLUSIVE, for another module than paxos_lock. The same on every
           node
+      -
+        name: gid-name
+        type: string
+        doc: >-
+          The name of GID, in at most PAXOS_NAME_MAX bytes. The node only passes
+          it on to the other members, and to hosts that join
+      -
+        name: joining
+        type: u8
+        doc: >-
+          Not 0: this node is meant to become a voter, in place of NODE if that
+          is given. Its profile says so until it is one
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1448,6 +1460,13 @@ attribute-sets:
         doc: >-
           Thousandths of the journal's capacity for values that are in use, in
           bytes or in slots, whichever is more; above 1000 the reserve is in use
+      -
+        name: profiles
+        type: binary
+        doc: >-
+          The last known settings of the members, also of those that are down.
+          An array of struct paxos_profile (include/paxos/profile.h), which
+          begins with this node and may have unused entries
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -2142,7 +2161,7 @@ operations:
         Optional: NEXT_KEY (only with KEY and without INSECURE), HEARTBEAT_MS,
         ELECTION_MS, MODE, LEARN, ROLE, NODE (the device must belong to this
         node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY, EXCLUSIVE, NEVER_LEAD,
-        KEEP_COPY, BACKING_FD and KERNEL.
+        KEEP_COPY, BACKING_FD, KERNEL and GID_NAME.
         Reply: GROUP, NODE, CLUSTER. The reply and the acknowledgment are sent
         once the superblocks have been read. Until then, requests for the group
         fail with ENOENT and a message that explains this. The journal is
@@ -2191,6 +2210,7 @@ operations:
             - keep-copy
             - backing-fd
             - kernel
+            - gid-name
         reply:
           attributes:
             - group
@@ -2701,7 +2721,7 @@ operations:
       name: group-set
       doc: |
         Change settings of the running GROUP: RETAIN (0 disables it), PRIORITY,
-        NEVER_LEAD and KEEP_COPY.
+        NEVER_LEAD, KEEP_COPY, and JOINING with NODE.
         Reply: GROUP.
       attribute-set: paxos
       flags: [uns-admin-perm]
@@ -2713,6 +2733,8 @@ operations:
             - priority
             - never-lead
             - keep-copy
+            - joining
+            - node
         reply:
           attributes:
             - group

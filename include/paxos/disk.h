@@ -30,6 +30,8 @@
 #endif
 #include <linux/types.h>
 
+#include "profile.h"
+
 #define PAXOS_SECTOR_SIZE	512u
 #define PAXOS_BLOCK_SIZE	4096u
 #define PAXOS_BLOCK_SECTORS	(PAXOS_BLOCK_SIZE / PAXOS_SECTOR_SIZE)
@@ -149,7 +151,9 @@ struct paxos_super {
 	 * application.h.  Versions before 0.3.0 ignore and preserve it.
 	 */
 	__le64 applications;
-	__u8 reserved1[4096 - 144 - 32 * 31 - 4 * 32 - 24 - 24 * 8 - 40 * 16 - 8];
+	/* Those of the members, this node's first.  Version 0.4.0 or older only preserves them. */
+	struct paxos_profile profile[PAXOS_PROFILES];
+	__u8 reserved1[4096 - 144 - 32 * 31 - 4 * 32 - 24 - 24 * 8 - 40 * 16 - 8 - 44 * 31];
 };
 
 /*

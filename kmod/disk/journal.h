@@ -150,6 +150,7 @@ int paxos_journal_trim(struct paxos_journal *journal, u64 slot);
 /* Replace the PAXOS_DISK_CLAIMS claims in the superblock.  Same context as the updates above. */
 int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims);
 int paxos_journal_set_applications(struct paxos_journal *journal, u64 applications);
+int paxos_journal_set_profiles(struct paxos_journal *journal, const struct paxos_profile *list);
 
 /* The two steps of a disk test (super.c).  They sleep, and an error does not fail the journal. */
 int paxos_journal_test_read(struct paxos_journal *journal, u32 *copy);

@@ -322,6 +322,15 @@ int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format)
 	return err;
 }
 
+static int commit_draft(struct paxos_journal *journal)
+{
+	int err = paxos_journal_error(journal) ?: paxos_supers_commit(&journal->supers);
+
+	if (err)
+		paxos_journal_fail(journal, err);
+	return err;
+}
+
 /**
  * paxos_journal_set_claims() - replace the applications' claims on the log
  * @journal: replayed journal
@@ -335,27 +344,29 @@ int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format)
 int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims)
 {
 	struct paxos_super *draft = paxos_supers_draft(&journal->supers);
-	int err;
 
 	memcpy(draft->claim, claims, sizeof(draft->claim));
-	err = paxos_journal_error(journal) ?: paxos_supers_commit(&journal->supers);
-	if (err)
-		paxos_journal_fail(journal, err);
-	return err;
+	return commit_draft(journal);
 }
 
 /* As paxos_journal_set_claims(), for the mask of the peers' applications, if that has changed. */
 int paxos_journal_set_applications(struct paxos_journal *journal, u64 applications)
 {
-	int err;
-
 	if (le64_to_cpu(journal->supers.now.applications) == applications)
 		return 0;
 	paxos_supers_draft(&journal->supers)->applications = cpu_to_le64(applications);
-	err = paxos_journal_error(journal) ?: paxos_supers_commit(&journal->supers);
-	if (err)
-		paxos_journal_fail(journal, err);
-	return err;
+	return commit_draft(journal);
+}
+
+/* The same for the @list of PAXOS_PROFILES profiles. */
+int paxos_journal_set_profiles(struct paxos_journal *journal, const struct paxos_profile *list)
+{
+	size_t size = sizeof(journal->supers.now.profile);
+
+	if (!memcmp(journal->supers.now.profile, list, size))
+		return 0;
+	memcpy(paxos_supers_draft(&journal->supers)->profile, list, size);
+	return commit_draft(journal);
 }
 
 /* No lock is needed: supers.now is durable in all copies, and its version only increases. */

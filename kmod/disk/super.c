@@ -43,7 +43,7 @@ static int explain_choice(enum paxos_super_result result, u32 invalid,
 		return 0;
 	case PAXOS_SUPER_NONE:
 		NL_SET_ERR_MSG(extack,
-			       "device is not formatted: run paxosctl init (a replacement needs --join, new id)");
+			       "device is not formatted: run paxosctl create or join (without a key: init)");
 		return -EMEDIUMTYPE;
 	case PAXOS_SUPER_VERSION:
 		NL_SET_ERR_MSG(extack,

@@ -78,6 +78,7 @@ static void super_work(struct work_struct *work)
 		paxos_engine_wake(group);
 	}
 	paxos_claims_write(group);
+	paxos_profiles_write(group);
 	err = paxos_journal_set_applications(group->journal,
 					     READ_ONCE(group->reports.applications));
 	if (err)

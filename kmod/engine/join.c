@@ -113,9 +113,36 @@ static void put_addresses(struct paxos_group *group, struct paxos_join_answer *a
 	spin_unlock(&group->peers.lock);
 }
 
+/* Replace the members in @answer with their profiles. */
+static void put_profiles(struct paxos_group *group, struct paxos_join_answer *answer)
+{
+	const struct paxos_profile *list = group->profiles.list;
+	int i, at;
+
+	BUILD_BUG_ON(sizeof(*answer->member) != sizeof(*answer->profile));
+	for (i = 0; i < answer->members; i++) {
+		at = paxos_profile_index(list, answer->member[i].node);
+		answer->profile[i] = at < 0 ? (struct paxos_profile) {} : list[at];
+	}
+	answer->flags |= PAXOS_JOIN_PROFILES;
+}
+
+/* Groups may share a key, so a host that omits a port can reach the wrong one. */
+static void put_names(struct paxos_group *group, const char *name, struct paxos_join_names *names)
+{
+	struct paxos_group *other = group->net ? paxos_group_find(group->net, name) : NULL;
+
+	strscpy(names->own, group->name, sizeof(names->own));
+	if (!other)
+		return;
+	if (memcmp(other->cluster, group->cluster, sizeof(group->cluster)))
+		names->other_port = cpu_to_le16(ntohs(other->listen.in.sin_port));
+	paxos_group_drop(other);
+}
+
 static noinline void answer_request(struct paxos_group *group, struct paxos_join_datagram *datagram)
 {
-	const struct paxos_join_request request = datagram->request;
+	struct paxos_join_request request = datagram->request;
 	struct paxos_join_answer *answer = &datagram->answer;
 	struct paxos_joins *joins = &group->joins;
 	struct paxos_config_member asked;
@@ -123,9 +150,15 @@ static noinline void answer_request(struct paxos_group *group, struct paxos_join
 	reap_add(joins);
 	if (paxos_replica_sponsor(group->replica, &joins->sponsor, &request, answer, &asked))
 		begin_add(group, &asked);
-	if (!joins->sponsor.adding)
-		put_failure(&joins->request, answer);
-	put_addresses(group, answer);
+	if (request.profiles) {
+		request.name[PAXOS_NAME_MAX] = '\0';
+		put_names(group, request.name, &answer->names);
+		put_profiles(group, answer);
+	} else {
+		if (!joins->sponsor.adding)
+			put_failure(&joins->request, answer);
+		put_addresses(group, answer);
+	}
 	answer->retain = cpu_to_le64(group->retain.slots);
 	answer->journal_size = cpu_to_le64(paxos_journal_size(group->journal));
 	answer->kernel = group->kernel;

@@ -2,7 +2,7 @@
 /*
  * Reports: each node tells its peers its trim point, its claims and what its applications say about
  * themselves.  STATUS shows the result, and retain.c learns from it what the peers have saved.
- * Reports also carry the requests for disk tests (disktest.c), and their results.
+ * Reports also carry profiles (profiles.c), and disk tests (disktest.c) with their results.
  * This file owns struct paxos_reports, and fills in struct paxos_saved.
  *
  * A REPORT is one datagram that replaces the previous one.  Like a HELLO it is repeated instead of
@@ -402,7 +402,7 @@ static void add_ordinary(const struct paxos_claims *claims, struct paxos_node_re
 }
 
 /* Not inlined, because of its stack frame. */
-static noinline u32 write_report(struct paxos_group *group, u64 wanted, u8 *body)
+static noinline u32 write_report(struct paxos_group *group, u64 wanted, bool older, u8 *body)
 {
 	u64 disk_ms = div_u64(group->now_us - group->disktest.worked_us, USEC_PER_MSEC);
 	struct paxos_reports *reports = &group->reports;
@@ -411,14 +411,14 @@ static noinline u32 write_report(struct paxos_group *group, u64 wanted, u8 *body
 		.size = paxos_journal_size(group->journal),
 		.used = paxos_journal_used(group->journal),
 		.disk_ms = min_t(u64, 1 + disk_ms, U32_MAX),
+		.test_disk = reports->asks_test, .profiles = true,
 	};
 	u32 i;
 
+	if (!older)
+		report.profile = group->profiles.list[0];
 	spin_lock(&group->published.lock);
 	paxos_reports_update_presence(reports);
-	WRITE_ONCE(reports->fresh, false);
-	report.test_disk = reports->test_disks;
-	reports->test_disks = false;
 	for (i = 0; i < PAXOS_APPLICATIONS && report.claims < PAXOS_PEER_CLAIMS_MAX; i++)
 		add_application(group, &report, i);
 	spin_unlock(&group->published.lock);
@@ -427,13 +427,35 @@ static noinline u32 write_report(struct paxos_group *group, u64 wanted, u8 *body
 	return paxos_report_write(&report, ktime_to_us(ktime_get()), body);
 }
 
-static noinline void send_report(struct paxos_group *group, u32 to, u64 wanted)
+static noinline void send_report(struct paxos_group *group, u32 to, u64 wanted, bool older)
 {
 	u8 body[PAXOS_REPORT_MAX];
 	struct paxos_send send = { .to = to, .type = PAXOS_REPORT, .body = body };
 
-	send.length = write_report(group, wanted, body);
+	send.length = write_report(group, wanted, older, body);
 	paxos_transmit(group, &send);
+}
+
+/* Module 0.4.0 or older would drop a REPORT with a profile as malformed. */
+static void send_reports(struct paxos_group *group, u32 to, u64 wanted)
+{
+	struct paxos_reports *reports = &group->reports;
+	const struct paxos_peer_report *peer;
+	u32 newer = 0, i;
+
+	spin_lock(&group->published.lock);
+	WRITE_ONCE(reports->fresh, false);
+	reports->asks_test = reports->test_disks;
+	reports->test_disks = false;
+	spin_unlock(&group->published.lock);
+	for (i = 0; i < group->published.view.peers; i++) {
+		peer = reports->peer[i];
+		newer |= peer && !peer->outdated && peer->report.profiles ? BIT(i) : 0;
+	}
+	if (to & newer)
+		send_report(group, to & newer, wanted, false);
+	if (to & ~newer)
+		send_report(group, to & ~newer, wanted, true);
 }
 
 static void send_if_due(struct paxos_group *group, u32 reporters)
@@ -459,7 +481,7 @@ static void send_if_due(struct paxos_group *group, u32 reporters)
 	reports->trim = trim;
 	reports->wanted = wanted;
 	if (to)
-		send_report(group, to, wanted);
+		send_reports(group, to, wanted);
 }
 
 /* Called at the end of each run.  It works only when the whole view is new, so not per commit. */
@@ -473,6 +495,7 @@ void paxos_reports_poll(struct paxos_group *group)
 	reporters = paxos_replica_reporters(group->replica);
 	expire_peers(group, reporters);
 	update_saved(group, reporters);
+	paxos_profiles_poll(group);
 	spin_lock(&group->published.lock);
 	paxos_reports_update_presence(&group->reports);
 	spin_unlock(&group->published.lock);

@@ -41,6 +41,7 @@ struct paxos_reports {
 	u64 number;			/* of the last REPORT that was sent */
 	u64 trim;			/* in that REPORT */
 	bool wanted;			/* that REPORT asked for a save */
+	bool asks_test;			/* it asked for disk tests */
 	u32 told;			/* mask of its receivers */
 	u64 sent_us;
 	u64 interval_us;		/* until the next REPORT; 0: something has changed */

@@ -124,10 +124,14 @@ static int parse_expected_node(struct paxos_group_request *request, struct genl_
 static int parse_gid(struct paxos_group_request *request, struct genl_info *info)
 {
 	const struct nlattr *attr = info->attrs[PAXOS_A_GID];
+	const struct nlattr *name = info->attrs[PAXOS_A_GID_NAME];
 
 	request->gid = INVALID_GID;
 	if (!attr)
 		return 0;
+	/* A longer name stays unknown. */
+	if (name && strnlen(nla_data(name), nla_len(name)) <= PAXOS_NAME_MAX)
+		nla_memcpy(request->gid_name, name, PAXOS_NAME_MAX);
 	request->gid = make_kgid(current_user_ns(), nla_get_u32(attr));
 	if (gid_valid(request->gid))
 		return 0;
@@ -327,6 +331,8 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	const struct nlattr *keep_copy = info->attrs[PAXOS_A_KEEP_COPY];
 	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
+	const struct nlattr *joining = info->attrs[PAXOS_A_JOINING];
+	const struct nlattr *node = info->attrs[PAXOS_A_NODE];
 	struct paxos_group *group;
 	struct sk_buff *reply;
 	void *hdr;
@@ -349,6 +355,9 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 			paxos_handover_set_never(group, nla_get_u8(never_lead));
 		if (keep_copy)
 			WRITE_ONCE(group->retain.keep_copy, nla_get_u8(keep_copy));
+		if (joining)
+			paxos_profiles_set_joining(group, nla_get_u8(joining),
+						   node ? nla_get_u16(node) : 0);
 		genlmsg_end(reply, hdr);
 		err = genlmsg_reply(reply, info);
 	}

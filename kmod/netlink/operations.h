@@ -37,7 +37,7 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_GROUP_ADD,
 		.doit = group_add_doit,
 		.policy = paxos_group_add_policy,
-		.maxattr = PAXOS_A_KERNEL,
+		.maxattr = PAXOS_A_GID_NAME,
 		.flags = GENL_UNS_ADMIN_PERM,
 	}, {
 		.cmd = PAXOS_CMD_GROUP_DEL,
@@ -172,7 +172,7 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_GROUP_SET,
 		.doit = group_set_doit,
 		.policy = paxos_group_set_policy,
-		.maxattr = PAXOS_A_KEEP_COPY,
+		.maxattr = PAXOS_A_JOINING,
 		.flags = GENL_UNS_ADMIN_PERM,
 	}, {
 		.cmd = PAXOS_CMD_CHANNEL_OPEN,

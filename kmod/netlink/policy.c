@@ -14,7 +14,7 @@ const struct genl_multicast_group paxos_multicasts[] = {
 	},
 };
 
-const struct nla_policy paxos_group_add_policy[PAXOS_A_KERNEL + 1] = {
+const struct nla_policy paxos_group_add_policy[PAXOS_A_GID_NAME + 1] = {
 	[PAXOS_A_GROUP]			= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE]		= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE_FD]		= { .type = NLA_S32 },
@@ -37,6 +37,7 @@ const struct nla_policy paxos_group_add_policy[PAXOS_A_KERNEL + 1] = {
 	[PAXOS_A_KEEP_COPY]		= { .type = NLA_U8 },
 	[PAXOS_A_BACKING_FD]		= { .type = NLA_S32 },
 	[PAXOS_A_KERNEL]		= { .type = NLA_U8 },
+	[PAXOS_A_GID_NAME]		= { .type = NLA_STRING },
 };
 
 const struct nla_policy paxos_group_del_policy[PAXOS_A_GROUP + 1] = {
@@ -158,12 +159,14 @@ const struct nla_policy paxos_finalize_policy[PAXOS_A_TIMEOUT_MS + 1] = {
 	[PAXOS_A_TIMEOUT_MS]		= { .type = NLA_U32 },
 };
 
-const struct nla_policy paxos_group_set_policy[PAXOS_A_KEEP_COPY + 1] = {
+const struct nla_policy paxos_group_set_policy[PAXOS_A_JOINING + 1] = {
 	[PAXOS_A_GROUP]			= { .type = NLA_STRING },
+	[PAXOS_A_NODE]			= { .type = NLA_U16 },
 	[PAXOS_A_RETAIN]		= { .type = NLA_U64 },
 	[PAXOS_A_PRIORITY]		= { .type = NLA_U8 },
 	[PAXOS_A_NEVER_LEAD]		= { .type = NLA_U8 },
 	[PAXOS_A_KEEP_COPY]		= { .type = NLA_U8 },
+	[PAXOS_A_JOINING]		= { .type = NLA_U8 },
 };
 
 const struct nla_policy paxos_channel_open_policy[PAXOS_A_CHANNEL + 1] = {

@@ -14,7 +14,7 @@ enum paxos_multicast {
 
 extern const struct genl_multicast_group paxos_multicasts[2];
 
-extern const struct nla_policy paxos_group_add_policy[PAXOS_A_KERNEL + 1];
+extern const struct nla_policy paxos_group_add_policy[PAXOS_A_GID_NAME + 1];
 extern const struct nla_policy paxos_group_del_policy[PAXOS_A_GROUP + 1];
 extern const struct nla_policy paxos_peer_add_policy[PAXOS_A_SECOND_ADDRESS + 1];
 extern const struct nla_policy paxos_peer_del_policy[PAXOS_A_NODE + 1];
@@ -35,7 +35,7 @@ extern const struct nla_policy paxos_key_drop_policy[PAXOS_A_KEY_ID + 1];
 extern const struct nla_policy paxos_claim_set_policy[PAXOS_A_CLAIM + 1];
 extern const struct nla_policy paxos_claim_del_policy[PAXOS_A_CLAIM + 1];
 extern const struct nla_policy paxos_finalize_policy[PAXOS_A_TIMEOUT_MS + 1];
-extern const struct nla_policy paxos_group_set_policy[PAXOS_A_KEEP_COPY + 1];
+extern const struct nla_policy paxos_group_set_policy[PAXOS_A_JOINING + 1];
 extern const struct nla_policy paxos_channel_open_policy[PAXOS_A_CHANNEL + 1];
 extern const struct nla_policy paxos_channel_send_policy[PAXOS_A_DATA + 1];
 extern const struct nla_policy paxos_claim_report_policy[PAXOS_A_REPORT + 1];

@@ -552,6 +552,20 @@ static bool put_settings(struct sk_buff *skb, struct paxos_group *group)
 	       nla_put_u8(skb, PAXOS_STATUS_A_VMGENID, PAXOS_DETECTS_VM_RESTORE);
 }
 
+static bool put_profiles(struct sk_buff *skb, struct paxos_group *group)
+{
+	const struct paxos_profile *list = group->profiles.list;
+	u32 count = PAXOS_PROFILES;
+	bool full;
+
+	spin_lock(&group->published.lock);
+	while (count && !list[count - 1].node)
+		count--;
+	full = nla_put(skb, PAXOS_STATUS_A_PROFILES, count * sizeof(*list), list);
+	spin_unlock(&group->published.lock);
+	return full;
+}
+
 /*
  * Move the attributes in @part to @skb, unless they did not all fit (@full).  @part always begins
  * with enough filler to align its 64-bit attributes as they will be in @skb.
@@ -585,7 +599,8 @@ static int put_status(struct sk_buff *skb, struct sk_buff *part, struct paxos_gr
 	       put_journal(part, group) || put_replay(part, group);
 	paxos_group_read_unlock(group);
 	err = move_part(skb, part, full) ?: move_part(skb, part, put_claims(part, snap)) ?:
-	      move_part(skb, part, put_strays(part, snap));
+	      move_part(skb, part, put_strays(part, snap)) ?:
+	      move_part(skb, part, put_profiles(part, group));
 	for (i = 0; !err && peer_at(snap, i, &peer); i++)
 		if (peer.node && peer.node != group->node)
 			err = move_part(skb, part,

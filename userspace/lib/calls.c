@@ -39,7 +39,7 @@ static int take_group(void *context, struct nlattr **attr)
 int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_group *group)
 {
 	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_ADD, add->name,
-						   strlen(add->device) + 256);
+						   strlen(add->device) + 384);
 
 	if (!message)
 		return -ENOMEM;
@@ -67,6 +67,8 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 		NLA_PUT_U16(message, PAXOS_A_NODE, add->node);
 	if (add->shared)
 		NLA_PUT_U32(message, PAXOS_A_GID, add->gid);
+	if (add->gid_name)
+		NLA_PUT_STRING(message, PAXOS_A_GID_NAME, add->gid_name);
 	if (add->gid_snapshots)
 		NLA_PUT_FLAG(message, PAXOS_A_GID_SNAPSHOTS);
 	if (add->locks)
@@ -108,6 +110,17 @@ int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms)
 	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_DEL, name, 0);
 
 	return message ? ipc_call(ipc, message, 1, NULL, NULL, timeout_ms) : -ENOMEM;
+}
+
+int ipc_set_joining(struct ipc *ipc, const char *group, bool joining, uint16_t replaces)
+{
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_SET, group, 96);
+
+	if (message && !nla_put_u8(message, PAXOS_A_JOINING, joining) &&
+	    !nla_put_u16(message, PAXOS_A_NODE, replaces))
+		return ipc_call(ipc, message, 1, NULL, NULL, IPC_FAMILY_TIMEOUT_MS);
+	nlmsg_free(message);
+	return -ENOMEM;
 }
 
 /* Newer settings are sent only if they differ from @running, because older modules refuse them. */

@@ -8,6 +8,7 @@
 
 #include <linux/paxos.h>
 #include <paxos/application.h>
+#include <paxos/profile.h>
 
 #include "address.h"
 
@@ -67,6 +68,7 @@ struct ipc_group_add {
 	uint8_t priority;
 	bool never_lead;
 	bool keep_copy;
+	const char *gid_name;	/* NULL: none is sent */
 	uint8_t cluster[16];	/* whose @device has to be, as a file says; or zeroes */
 };
 
@@ -265,6 +267,7 @@ struct ipc_status {
 	uint32_t election_ms;
 	uint8_t priority;
 	bool never_lead;
+	struct paxos_profile profile[PAXOS_PROFILES];	/* this node's first */
 	bool keep_copy;
 	uint64_t single_copy;	/* too few hosts have this many slots before @first */
 	bool pinned;		/* this node leads because of a transfer, despite priorities */
@@ -290,6 +293,7 @@ int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms);
 /* Changes both settings or neither.  @retain 0 disables automatic trimming. */
 int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
 		  const struct ipc_status *running);
+int ipc_set_joining(struct ipc *ipc, const char *group, bool joining, uint16_t replaces);
 /* @second may be NULL, or have family 0. */
 int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
 		 const union address *second);

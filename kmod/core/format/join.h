@@ -42,14 +42,22 @@ enum paxos_standing {
 #define PAXOS_JOIN_BUSY		0x8	/* an ADD is in progress */
 #define PAXOS_JOIN_HOPELESS	0x10	/* repeating the ADD of @failed cannot help */
 #define PAXOS_JOIN_EXCLUSIVE	0x20	/* the log is reserved for a kernel module */
+#define PAXOS_JOIN_PROFILES	0x40	/* the answer has @names and @profile */
 
 struct paxos_join_request {
 	__le64 challenge;		/* random; the answer repeats it */
 	__le64 session;			/* RESERVE, ADD: both from the sponsor's latest answer */
 	__le64 ticket;
 	__u8 op;			/* enum paxos_join_op */
-	__u8 reserved[7];
+	__u8 profiles;			/* not 0: answer with PAXOS_JOIN_PROFILES; 0.4.0 does not */
+	__u8 reserved[6];
 	struct paxos_config_node node;	/* the new host's id and disk, if any; ADD: its address */
+	char name[32];			/* with @profiles: the new host's name for the group */
+};
+
+struct paxos_join_names {
+	char own[32];			/* the sponsor's name for the group */
+	__le16 other_port;		/* of another cluster there with the requested name, or 0 */
 };
 
 struct paxos_join_address {
@@ -84,8 +92,14 @@ struct paxos_join_answer {
 	__le16 id;			/* for an accepted RESERVE; 0: all ids are used */
 	__le16 failed;			/* the node whose ADD was the last, and failed; or 0 */
 	__u8 reserved[4];
-	char error[128];		/* why it failed */
-	struct paxos_join_member member[PAXOS_JOIN_MEMBERS];
+	union {
+		char error[128];	/* why it failed */
+		struct paxos_join_names names;
+	};
+	union {
+		struct paxos_join_member member[PAXOS_JOIN_MEMBERS];
+		struct paxos_profile profile[PAXOS_JOIN_MEMBERS];	/* node 0: unknown */
+	};
 };
 
 struct paxos_join_datagram {

@@ -182,8 +182,9 @@
  *	echo	the slot that the sender wants an application to save; 0: none
  *	index	low half of 1 + the milliseconds since the sender's disk last worked
  *	count	high half of that number, which is 0 from module 0.4.0 or older
- *	flags	TEST_DISK
- *	items	one byte string for each claim (struct paxos_wire_claim in report.h)
+ *	flags	TEST_DISK, PROFILES
+ *	items	one byte string for each claim (struct paxos_wire_claim in report.h).  If the
+ *		receiver has sent PROFILES, a struct paxos_profile precedes them, which is shorter.
  *
  * An entry item is a struct paxos_wire_entry followed by the entry.  A byte string is a __le32
  * length followed by that many bytes.
@@ -250,6 +251,7 @@ enum paxos_message_type {
  */
 #define PAXOS_FLAG_DIRECT	0x100
 #define PAXOS_FLAG_TEST_DISK	0x200	/* REPORT: each voter should test its disk, and report */
+#define PAXOS_FLAG_PROFILES	0x400	/* REPORT: the sender accepts profiles */
 
 /* A node that supports this log format understands PAXOS_FLAG_DIRECT, in a log of any format. */
 #define PAXOS_LOG_FORMAT_DIRECT	4u

@@ -55,12 +55,15 @@ u32 paxos_report_write(const struct paxos_node_report *report, u64 now_us, u8 *b
 		.commit = report->used,
 		.index = report->disk_ms & 0xffff,
 		.count = report->disk_ms >> 16,
-		.flags = report->test_disk ? PAXOS_FLAG_TEST_DISK : 0,
+		.flags = (report->test_disk ? PAXOS_FLAG_TEST_DISK : 0) |
+			 (report->profiles ? PAXOS_FLAG_PROFILES : 0),
 	};
 	struct paxos_writer writer;
 	u32 i;
 
 	paxos_writer_begin(&writer, body, PAXOS_REPORT_MAX);
+	if (report->profile.node)
+		paxos_writer_bytes(&writer, (const u8 *)&report->profile, sizeof(report->profile));
 	for (i = 0; i < report->claims; i++)
 		write_claim(&report->claim[i], now_us, &writer);
 	return paxos_writer_end(&writer, &m);
@@ -125,8 +128,11 @@ bool paxos_report_read(struct paxos_node_report *report, u64 now_us, const struc
 	report->used = port_min(m->commit, m->ballot);
 	report->disk_ms = (u32)m->count << 16 | m->index;
 	report->test_disk = m->flags & PAXOS_FLAG_TEST_DISK;
+	report->profiles = m->flags & PAXOS_FLAG_PROFILES;
 	while (report->claims < PAXOS_PEER_CLAIMS_MAX && paxos_message_next(m, &cursor, &item))
-		if (!read_claim(&report->claim[report->claims++], now_us, &item))
+		if (item.length == sizeof(report->profile))
+			memcpy(&report->profile, item.bytes, item.length);
+		else if (!read_claim(&report->claim[report->claims++], now_us, &item))
 			return false;
 	return report->wanted < PAXOS_SLOT_LIMIT;
 }

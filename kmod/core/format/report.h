@@ -40,6 +40,8 @@ struct paxos_node_report {
 	u64 size, used;			/* of its journal, in bytes; 0 from module 0.3.0 */
 	u32 disk_ms;			/* 1 + the time since its disk last worked; 0: unknown */
 	bool test_disk;			/* see PAXOS_FLAG_TEST_DISK */
+	bool profiles;			/* see PAXOS_FLAG_PROFILES */
+	struct paxos_profile profile;	/* the sender's, unless its node is 0 */
 	u32 claims;			/* elements of @claim in use */
 	struct paxos_reported_claim claim[PAXOS_PEER_CLAIMS_MAX];
 };
@@ -57,7 +59,8 @@ struct paxos_wire_claim {
 
 #define PAXOS_REPORT_ITEM_MAX	(sizeof(struct paxos_wire_claim) + PAXOS_REASON_MAX)
 #define PAXOS_REPORT_MAX \
-	(PAXOS_BODY_SIZE + PAXOS_PEER_CLAIMS_MAX * (sizeof(__le32) + PAXOS_REPORT_ITEM_MAX))
+	(PAXOS_BODY_SIZE + sizeof(__le32) + sizeof(struct paxos_profile) + \
+	 PAXOS_PEER_CLAIMS_MAX * (sizeof(__le32) + PAXOS_REPORT_ITEM_MAX))
 
 u32 paxos_report_write(const struct paxos_node_report *report, u64 now_us, u8 *body);
 bool paxos_report_read(struct paxos_node_report *report, u64 now_us, const struct paxos_message *m);

@@ -29,6 +29,7 @@ _Static_assert(LAYOUT_VOTERS_MAX == PAXOS_VOTERS_MAX, "as many voters as the ker
 struct format {
 	const char *device;
 	bool cluster_new;
+	bool dry_run;
 	bool overwrite;
 	uint64_t size;		/* bound of the ring; 0: none */
 	struct layout layout;
@@ -179,9 +180,9 @@ static int format_block_device(struct format *format)
 		code = device_check_aligned(format->device, fd);
 	if (!code && !format->overwrite)
 		code = device_check_empty(format->device, fd, format->layout.device_size);
-	else if (!code)
+	else if (!code && !format->dry_run)
 		code = device_wipe_signatures(format->device, fd);
-	if (!code)
+	if (!code && !format->dry_run)
 		code = write_layout(format, fd);
 	if (close(fd) && !code)
 		code = fail(EXIT_REFUSED, "cannot write %s: %s", format->device, strerror(errno));
@@ -211,6 +212,11 @@ static int format_file(struct format *format)
 	format->layout.device_size = file.size;
 	if (!code)
 		code = size_ring(format);
+	if (format->dry_run) {
+		/* As after a failure, this undoes the allocation. */
+		backing_finish(&file, EXIT_REFUSED);
+		return code;
+	}
 	if (!code && format->overwrite)
 		code = device_wipe_signatures(file.path, file.fd);
 	if (!code)
@@ -227,6 +233,15 @@ static int format_device(struct format *format)
 	if (backing_is_file(format->device) || (access(format->device, F_OK) && errno == ENOENT))
 		return format_file(format);
 	return format_block_device(format);
+}
+
+int format_check(const char *device, uint64_t size, bool overwrite)
+{
+	struct format format = {
+		.device = device, .overwrite = overwrite, .size = size, .dry_run = true,
+	};
+
+	return format_device(&format);
 }
 
 int format_disk(const char *device, const struct layout *layout, uint64_t size, bool overwrite)

@@ -34,6 +34,8 @@ bool layout_add_voter(struct layout *layout, uint16_t node);
  * @size limits the ring unless it is 0.
  */
 int format_disk(const char *device, const struct layout *layout, uint64_t size, bool overwrite);
+/* Fails if format_disk() would refuse, and leaves the device as it was. */
+int format_check(const char *device, uint64_t size, bool overwrite);
 /* How @disk departs from @layout, to follow "was formatted"; NULL: the node is the same. */
 const char *layout_mismatch(const struct layout *layout, const struct device_label *disk);
 

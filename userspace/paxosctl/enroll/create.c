@@ -95,8 +95,8 @@ static int check_new(const struct host *host, const struct layout *layout, bool 
 
 	if (!host_owns_disk(host) && (has_run(layout->cluster, layout->node) ||
 				      has_run(conf->add.cluster, conf->add.node ?: conf->node)))
-		return fail(EXIT_REFUSED, "this host has run group %s before, but %s does not hold its node, and no member answers: repeat this command when one does. For a new, empty group, remove %s and use a new key",
-			    conf->group, conf->add.device, conf->path);
+		return fail(EXIT_REFUSED, "this host has run group %s before, but %s does not hold its node, and no member answers: repeat this command when one does. For a new, empty group, run paxosctl retire %s on every host, and use a new key in place of %s",
+			    conf->group, conf->add.device, conf->group, conf->add.key_file);
 	if (host->list.peers == 1 && !new_key)
 		return fail(EXIT_REFUSED, "%s exists, so group %s may exist too, and a single host could begin a second log: run paxosctl join %s HOST, or remove the key to create a new, empty group",
 			    conf->add.key_file, conf->group, conf->group);
@@ -125,28 +125,45 @@ static int check_names(const struct conf *list)
 	return EXIT_DONE;
 }
 
+/* Hosts that have been set up already must be able to correct their lists in any order. */
+static int check_order(const struct host *host)
+{
+	const struct roster *roster = &host->roster;
+	char text[ADDRESS_TEXT_MAX];
+
+	for (unsigned int i = 0; !host->configured && i < roster->seeds; i++) {
+		const struct conf_peer seed = { .address = roster->seed[i] };
+		const struct conf_peer *listed = find_listed(&host->list, &seed);
+
+		if (listed && roster->answered[i] && roster->answered[i] != listed->node)
+			return fail(EXIT_REFUSED, "%s is host %u of this list, but host %u of its own: list the hosts in the same order everywhere",
+				    address_print(&seed.address, text), listed->node,
+				    roster->answered[i]);
+	}
+	return EXIT_DONE;
+}
+
 /* Makes this host an initial voter.  A new key is saved last, once nothing can refuse the disk. */
 static int found(struct host *host, const struct layout *layout, const uint8_t *new_key)
 {
 	bool formatted = host_holds(host, layout->cluster) && !layout_mismatch(layout, &host->disk);
 	const struct conf *list = &host->list;
 	struct ipc_status status;
-	int code = check_names(list);
+	int code = check_names(list) ?: check_order(host) ?: host_apply_role(host, false);
 
 	if (!code && !formatted)
 		code = check_new(host, layout, new_key) ?:
-		       host_erase(host, "which was set up with another key or list of hosts");
-	if (!code && (!host_owns_disk(host) || !lists_same_hosts(host) || host->differs))
-		code = host_configure(host, layout->cluster, layout->node, list->peer, list->peers);
-	if (!code && !formatted)
-		code = host_format(host, layout, 0);
+		       host_set_up(host, layout, list->peer, list->peers,
+				   "which was set up with another key or list of hosts");
+	else if (!code && (!host_owns_disk(host) || !lists_same_hosts(host) || host->differs))
+		code = host_set_up(host, layout, list->peer, list->peers, NULL);
 	if (!code && new_key) {
 		step("key", "creating %s; copy it to the other hosts with scp -p, unless they already run this group",
 		     host->conf.add.key_file);
 		code = keyfile_create(host->conf.add.key_file, new_key);
 	}
 	return code ?: host_start(host, &status) ?: unit_enable(&host->conf) ?:
-	       init_await_verdict(host->conf.path) ?: host_finish(host);
+	       init_await_verdict(host->conf.path) ?: host_start_service(host) ?: host_finish(host);
 }
 
 /* A host that was removed on purpose must not return because an old command was repeated. */
@@ -160,6 +177,9 @@ static int rejoin(struct host *host)
 
 	for (unsigned int i = 0; i < roster->members; i++)
 		listed |= address_equal(&roster->member[i].first, &host->own.address);
+	if (!code && listed && host->force)
+		warning("group %s exists, and keeps its log: --force does not empty it. For a new, empty group, first run paxosctl retire %s on every host",
+			host->conf.group, host->conf.group);
 	if (code || listed)
 		return code ?: host_join(host);
 	return fail(EXIT_REFUSED, "group %s exists, and this host is not a member: to add it, run paxosctl join %s with the same hosts",
@@ -171,11 +191,13 @@ static int find_group(struct host *host, bool has_key)
 {
 	union address listen = host_wildcard(host, host->list.peer, host->list.peers);
 	struct roster *roster = &host->roster;
-	unsigned int listed = roster->seeds;
+	unsigned int listed = has_key ? roster->seeds : 0;
 	struct overhearing overhearing;
 	char text[ADDRESS_TEXT_MAX];
 	int code;
 
+	/* A new key cannot be that of any running node, listed or not. */
+	roster->seeds = listed;
 	overhear_begin(&overhearing, listen.family ? &listen : &host->own.address);
 	code = has_key ? roster_fetch(roster, &host->disk) : EXIT_DONE;
 	if (!code && !roster_says(roster, PAXOS_JOIN_EXISTS))
@@ -187,8 +209,10 @@ static int find_group(struct host *host, bool has_key)
 		return code;
 	for (unsigned int i = listed; i < roster->seeds; i++)
 		if (!roster->answered[i])
-			return fail(EXIT_REFUSED, "the node at %s is not listed, but has a member at this host's address, so group %s may exist: copy its key from there and run paxosctl join, or stop that node",
-				    address_print(&roster->seed[i], text), host->conf.group);
+			return fail(EXIT_REFUSED, "the node at %s %shas a member at this host's address, so group %s may exist: copy its key from there and %s, or stop that node",
+				    address_print(&roster->seed[i], text),
+				    has_key ? "is not listed, but " : "", host->conf.group,
+				    has_key ? "run paxosctl join" : "repeat this command");
 	return EXIT_DONE;
 }
 
@@ -221,8 +245,10 @@ static int create_with(struct host *host, uint8_t key[PAXOS_KEY_SIZE])
 static int create(struct host *host)
 {
 	uint8_t key[PAXOS_KEY_SIZE];
-	int code = find_own(host) ?: host_open(host) ?: create_with(host, key);
+	int code;
 
+	host->keeps_role = true;
+	code = find_own(host) ?: host_open(host) ?: create_with(host, key);
 	explicit_bzero(key, sizeof(key));
 	return code;
 }
@@ -245,5 +271,5 @@ COMMAND(create, "create", create_run, CATEGORY_SETUP, "GROUP|FILE HOST...",
 	.example = "kv host1 host2 host3 --for redis", .options = create_options, .changes = true,
 	.notes = "The first host creates /etc/paxos/GROUP.key; copy it to the others. List the "
 		 "hosts in the same order everywhere. The command can be repeated, and on a "
-		 "rebuilt host it rejoins the group.",
+		 "rebuilt host it rejoins the group in its old role.",
 	.force = "erase a device that holds other data, or a node that cannot be a member");

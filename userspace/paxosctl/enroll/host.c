@@ -6,6 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <netinet/in.h>
+#include <linux/in6.h>
+
 #include "../cli/text.h"
 #include "../group/marker.h"
 #include "../group/resolve.h"
@@ -40,11 +43,13 @@ int host_parse(const char *text, struct conf_peer *peer)
 static int parse_hosts(struct host *host, const struct args *args)
 {
 	struct conf *list = &host->list;
+	char room[ADDRESS_INPUT_MAX];
 	int code = EXIT_DONE;
 
 	strcpy(list->path, "the list of hosts");
 	for (int i = 1; !code && i < args->count; i++) {
 		list->peer[list->peers].node = i;
+		host->has_port |= address_with_port(args->word[i], room) != room;
 		code = host_parse(args->word[i], &list->peer[list->peers++]);
 	}
 	if (!code && host->address)
@@ -63,6 +68,8 @@ int host_run(const struct args *args, int least, int most, int (*run)(struct hos
 
 	step_reset();
 	host->force = args->force;
+	if (!code && host->server && host->tie_breaker)
+		code = args_fail(args, "--server cannot be combined with --tie-breaker");
 	if (!code)
 		code = conf_locate(args->word[0], &host->conf) ?: parse_hosts(host, args);
 	if (!code)
@@ -72,7 +79,7 @@ int host_run(const struct args *args, int least, int most, int (*run)(struct hos
 	return code;
 }
 
-static int set(struct host *host, int setting, const char *text)
+int host_set(struct host *host, int setting, const char *text)
 {
 	char before[4 * PATH_MAX], after[4 * PATH_MAX];
 	struct ipc_group_add *add = &host->conf.add;
@@ -93,29 +100,32 @@ static int set_path(struct host *host, int setting, const char *path)
 	if (path && (*path != '/' || text_has_control(path) || !conf_quote_for(path)))
 		return fail(EXIT_USAGE, "%s must be a plain, absolute path, not '%s'",
 			    setting_key(setting), path);
-	return set(host, setting, path);
+	return host_set(host, setting, path);
 }
 
-/* A tie-breaker runs no application, and may lack its Unix group. */
 static int apply_kind(struct host *host)
 {
-	const char *gid = host->gid ?: host->kind == KIND_REDIS ? "redis" : NULL;
-	bool saves = host->kind == KIND_LIBPAXOS || host->kind == KIND_REDIS;
 	char retain[24];
 
 	if (host->retain && host->kind > KIND_RAW)
 		return fail(EXIT_USAGE, "--retain is only for a raw log: other applications trim it");
 	if (host->kind && host->kind < KIND_LOCKS && log_is_reserved(&host->conf.add))
 		return conf_fail(&host->conf, EXIT_REFUSED, 0, "it is for another kind than --for");
-	if (host->tie_breaker)
-		gid = NULL;
 	snprintf(retain, sizeof(retain), "%llu", (unsigned long long)host->retain);
-	return set(host, SETTING(gid), gid) ?:
-	       set(host, SETTING(gid_snapshots), gid && saves ? "yes" : NULL) ?:
-	       set(host, SETTING(locks), host->kind == KIND_LOCKS ? "yes" : NULL) ?:
-	       set(host, SETTING(kernel), host->kind == KIND_MACHINE ? "machine" : NULL) ?:
-	       set(host, SETTING(never_lead), host->tie_breaker ? "never" : NULL) ?:
-	       set(host, SETTING(retain), host->retain ? retain : NULL);
+	return host_set(host, SETTING(locks), host->kind == KIND_LOCKS ? "yes" : NULL) ?:
+	       host_set(host, SETTING(kernel), host->kind == KIND_MACHINE ? "machine" : NULL) ?:
+	       host_set(host, SETTING(keep_copy), host->single_copy) ?:
+	       host_set(host, SETTING(retain), host->retain ? retain : NULL);
+}
+
+/* A playbook keeps naming the first device after resize has moved the journal. */
+static bool has_moved(const struct host *host)
+{
+	struct ipc_status status;
+
+	return host->keeps_role && !ipc_status(host->ipc, host->conf.group, &status) &&
+	       status.state == PAXOS_STATE_OK &&
+	       device_is_running(host->conf.add.device, status.device);
 }
 
 /* By default, the key is beside the file. */
@@ -127,6 +137,12 @@ static int apply_paths(struct host *host)
 
 	host->other_device = host->device && conf->add.device &&
 			     !device_same(host->device, conf->add.device);
+	if (host->other_device && has_moved(host)) {
+		warning("--device is ignored, because the node runs on %s; paxosctl resize moves a journal",
+			conf->add.device);
+		host->other_device = false;
+		host->device = NULL;
+	}
 	if (!conf->add.device && snprintf(conf->device, sizeof(conf->device), "%s/%s.journal",
 					  marker_directory(), conf->group) > 0)
 		conf->add.device = conf->device;
@@ -208,15 +224,33 @@ bool host_owns_disk(const struct host *host)
 	return host->configured && host_holds(host, host->conf.add.cluster);
 }
 
-/* The address that this host sends from to reach @to, with @port; family 0 if there is no route. */
-static union address route_to(const union address *to, in_port_t port)
+bool host_is_running(const struct host *host)
+{
+	struct ipc_status status;
+
+	return !ipc_status(host->ipc, host->conf.group, &status);
+}
+
+bool host_is_copy(const struct host *host)
+{
+	const struct roster_member *own = roster_find(&host->roster, host->disk.node);
+
+	return own && own->answers &&
+	       (!host_is_running(host) || (own->twice && !address_is_local(&own->first)));
+}
+
+union address host_route_to(const union address *to, in_port_t port)
 {
 	int fd = to->family ? socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
 	union address found = { .v6 = { 0 } }, from;
+	const int lasting = IPV6_PREFER_SRC_PUBLIC;
 	socklen_t size = sizeof(from);
 
 	if (fd < 0)
 		return found;
+	/* A temporary address does not outlast a reboot. */
+	if (to->family == AF_INET6)
+		setsockopt(fd, IPPROTO_IPV6, IPV6_ADDR_PREFERENCES, &lasting, sizeof(lasting));
 	if (!connect(fd, (const void *)to, address_size(to)) &&
 	    !getsockname(fd, (void *)&from, &size))
 		address_from_socket(&found, (const void *)&from, port);
@@ -232,12 +266,12 @@ int host_find_addresses(struct host *host)
 	in_port_t port = own->port ?: ntohs(roster->sponsor.v4.sin_port);
 
 	for (member = roster->member; member < end && !own->address.family; member++)
-		own->address = route_to(&member->first, port);
+		own->address = host_route_to(&member->first, port);
 	if (!own->address.family)
 		return fail(EXIT_REFUSED, "cannot tell this host's address: pass --address");
 	port = ntohs(own->address.v4.sin_port);
 	for (member = roster->member; member < end && !own->second.family; member++) {
-		union address second = route_to(&member->second, port);
+		union address second = host_route_to(&member->second, port);
 
 		if (!host->address && !address_equal(&second, &own->address))
 			own->second = second;

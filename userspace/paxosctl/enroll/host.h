@@ -12,14 +12,16 @@ enum kind { KIND_UNSET, KIND_RAW, KIND_LIBPAXOS, KIND_REDIS, KIND_LOCKS, KIND_MA
 
 struct host {
 	/* The options. */
-	const char *device, *key_file, *gid, *address;
+	const char *device, *key_file, *gid, *address, *single_copy, *service;
 	uint64_t size, retain;
 	uint8_t kind;			/* enum kind */
 	bool force;			/* the device may be erased */
 	bool tie_breaker;
 	const char *tie_breaker_host;	/* create */
-	const char *replace;		/* join, as is the next */
-	bool learner;
+	const char *replace;		/* join, as are the next two */
+	bool learner, server;
+	bool has_port;			/* a host on the command line has one */
+	bool keeps_role;		/* create: the group decides the role of a member */
 
 	struct ipc *ipc;
 	struct conf list;		/* its peers are the hosts on the command line */
@@ -29,7 +31,8 @@ struct host {
 	bool other_device;		/* --device is not the file's */
 	struct conf_peer own;		/* this host's addresses, as far as they are known */
 	struct device_label disk;	/* no node: the device holds none */
-	bool erased;			/* by this command */
+	bool written;			/* this command has written the file */
+	uint16_t resumed;		/* the member that an interrupted join was to replace */
 	struct roster roster;
 };
 
@@ -42,11 +45,19 @@ int host_run(const struct args *args, int least, int most, int (*run)(struct hos
 
 /* Parses FIRST[,SECOND] into @peer, without resolving a name. */
 int host_parse(const char *text, struct conf_peer *peer);
-/* Reads the file and the disk's label, and applies the options. */
+/* Reads the file and the disk's label, and applies the options that are the same for any role. */
 int host_open(struct host *host);
+/* Changes a setting in @host->conf, unless @text is NULL. */
+int host_set(struct host *host, int setting, const char *text);
+/* inherit.c: applies the other options.  @in_group: the file's gid overrides a default. */
+int host_apply_role(struct host *host, bool in_group);
+/* The same, after the settings of the group and of the member that this host replaces, or 0. */
+int host_inherit(struct host *host, uint16_t predecessor, bool rebuilt);
 /* Completes the addresses of this host from its routes to the members. */
 int host_find_addresses(struct host *host);
 
+/* The address that this host sends from to reach @to, with @port; family 0 if there is no route. */
+union address host_route_to(const union address *to, in_port_t port);
 /* What the node listens on in a group with these peers; family 0: its own address. */
 union address host_wildcard(const struct host *host, const struct conf_peer *peer,
 			    unsigned int peers);
@@ -54,24 +65,28 @@ union address host_wildcard(const struct host *host, const struct conf_peer *pee
 /* Does the disk hold a node of @cluster?  The same for the file's cluster. */
 bool host_holds(const struct host *host, const uint8_t cluster[16]);
 bool host_owns_disk(const struct host *host);
+bool host_is_running(const struct host *host);
+/* Is the disk a copy of that of a member which runs elsewhere, as in a cloned VM? */
+bool host_is_copy(const struct host *host);
 
 /* The steps.  Each does nothing if its result is already there, unless it writes the file. */
 
 /* Fails unless the disk may be erased, or holds no node.  @why explains that it is of no use. */
 int host_check_erase(const struct host *host, const char *why);
-int host_stop(struct host *host);
-int host_erase(struct host *host, const char *why);
-/* Writes the file for @node of @cluster.  A peer at this host's address is left out. */
-int host_configure(struct host *host, const uint8_t cluster[16], uint16_t node,
-		   const struct conf_peer *peer, unsigned int peers);
+/*
+ * Writes the file for the node of @layout.  A peer at this host's address is left out.  Unless @why
+ * is NULL, it also erases and formats the disk.  If it refuses, the host is as it was.
+ */
+int host_set_up(struct host *host, const struct layout *layout, const struct conf_peer *peer,
+		unsigned int peers, const char *why);
 /* Gives the file, which lacks it, and the running node @peer. */
 int host_add_peer(struct host *host, const struct conf_peer *peer);
 /* Fails if the options contradict the file, which is not going to be written. */
 int host_keep_file(const struct host *host);
-/* @size applies without --size; 0 selects a default. */
-int host_format(struct host *host, const struct layout *layout, uint64_t size);
 /* Returns when the node has replayed its journal, with its @status. */
 int host_start(struct host *host, struct ipc_status *status);
+/* Starts the unit of --service. */
+int host_start_service(const struct host *host);
 /* Prints the result. */
 int host_finish(struct host *host);
 

@@ -5,7 +5,7 @@
  * A member reserves an id and adds the node as a learner (roster.c).  The node then requests its
  * own promotion like any member, so the guards of "member replace" apply.
  *
- * No progress is recorded.  The disk and the group's membership show what is left to do.  Every
+ * The disk, the group's membership and the node's profile show what is left to do.  Every
  * format gets a new id, so an id never belongs to two disks that this command has formatted.
  */
 #include <endian.h>
@@ -23,11 +23,10 @@
 #include "../group/keyfile.h"
 #include "../group/keys.h"
 #include "../group/member.h"
-#include "../group/resolve.h"
 #include "../procedure/step.h"
 #include "../procedure/unit.h"
 #include "../status/wait.h"
-#include "host.h"
+#include "plan.h"
 
 #define ANSWER_MS 30000		/* without --timeout: for an id, and again for the addition */
 #define CATCH_UP_MS 300000	/* without --timeout */
@@ -41,22 +40,11 @@ static uint8_t standing(const struct host *host)
 	return host_holds(host, answer->cluster) ? answer->standing : PAXOS_STANDING_UNKNOWN;
 }
 
-static bool is_running(const struct host *host)
+static bool is_voter(const struct host *host)
 {
-	struct ipc_status status;
+	const struct roster_member *own = roster_find(&host->roster, host->disk.node);
 
-	return !ipc_status(host->ipc, host->conf.group, &status);
-}
-
-/* The member with the id of this host's disk; NULL if there is none. */
-static const struct roster_member *own_member(const struct host *host)
-{
-	const struct roster *roster = &host->roster;
-
-	for (unsigned int i = 0; i < roster->members; i++)
-		if (roster->member[i].node == host->disk.node)
-			return &roster->member[i];
-	return NULL;
+	return own && own->voter;
 }
 
 static int require_sponsor(const struct host *host)
@@ -72,112 +60,7 @@ static int require_sponsor(const struct host *host)
 		    host->conf.group, host->conf.add.key_file);
 }
 
-/* ---- the members that this host replaces ---- */
-
-struct outgoing {
-	uint16_t voter;			/* 0: none */
-	unsigned int learners;
-	uint16_t learner[PAXOS_JOIN_MEMBERS];
-	uint16_t named;			/* the one that --replace names; 0: none */
-};
-
-/* Parses --replace into a node id or an address. */
-static int parse_replaced(const struct host *host, struct conf_peer *named)
-{
-	int code;
-
-	if (!host->replace || parse_node(host->replace, &named->node))
-		return EXIT_DONE;
-	code = host_parse(host->replace, named);
-	if (code || !named->host[0])
-		return code;
-	resolve_for(named, &host->roster.sponsor);
-	if (named->is_self)
-		named->address = host->own.address;
-	else if (named->error)
-		return fail(EXIT_USAGE, "%s; give --replace a node id", named->problem);
-	return EXIT_DONE;
-}
-
-/* Does @member answer at this host's address, although it is not this host's node? */
-static bool runs_elsewhere(const struct host *host, const struct roster_member *member)
-{
-	return member->answers && address_equal(&member->first, &host->own.address) &&
-	       !(host_holds(host, host->roster.answer.cluster) && member == own_member(host) &&
-		 is_running(host));
-}
-
-/* A member at this host's address is a predecessor of its node, and cannot run any more. */
-static int find_outgoing(const struct host *host, uint16_t own, struct outgoing *outgoing)
-{
-	const struct roster *roster = &host->roster;
-	struct conf_peer named = { 0 };
-	int code = parse_replaced(host, &named);
-
-	*outgoing = (struct outgoing) { 0 };
-	for (unsigned int i = 0; !code && i < roster->members; i++) {
-		const struct roster_member *member = &roster->member[i];
-		/* A later member at that address is not the one that this node was to replace. */
-		bool is_named = member->node == named.node ||
-				(named.address.family && (!own || member->node < own) &&
-				 address_equal(&member->first, &named.address));
-
-		if (member->node == own ||
-		    (!is_named && !address_equal(&member->first, &host->own.address)))
-			continue;
-		if (is_named)
-			outgoing->named = member->node;
-		if (runs_elsewhere(host, member))
-			code = fail(EXIT_REFUSED, "node %u is running at this host's address: --address must be an address of this host, with a port that no node uses",
-				    member->node);
-		else if (!member->voter)
-			outgoing->learner[outgoing->learners++] = member->node;
-		else if (outgoing->voter || host->learner)
-			code = fail(EXIT_REFUSED, "this host cannot replace voter %u %s: run paxosctl member remove %s %u first",
-				    member->node, host->learner ? "as a learner" : "as well",
-				    host->conf.group, member->node);
-		else
-			outgoing->voter = member->node;
-	}
-	return code;
-}
-
-static int check_outgoing(const struct host *host)
-{
-	struct outgoing outgoing;
-	int code = find_outgoing(host, 0, &outgoing);
-
-	if (code || !host->replace || outgoing.named)
-		return code;
-	return fail(EXIT_MISSING, "%s is not a member of group %s: see paxosctl member list there",
-		    host->replace, host->conf.group);
-}
-
 /* ---- the file and the disk ---- */
-
-/* The settings that must agree come from the group.  Those of this host are kept. */
-static int adopt_settings(struct host *host)
-{
-	const struct paxos_join_answer *answer = &host->roster.answer;
-	bool locks = answer->flags & PAXOS_JOIN_EXCLUSIVE && !answer->kernel;
-	enum kind reserved = locks ? KIND_LOCKS : answer->kernel ? KIND_MACHINE : KIND_UNSET;
-	struct ipc_group_add *add = &host->conf.add;
-
-	if (host->kind && host->kind != reserved && (reserved || host->kind >= KIND_LOCKS))
-		return fail(EXIT_REFUSED, "group %s is for another kind of application than --for",
-			    host->conf.group);
-	add->locks = locks;
-	add->kernel = answer->kernel;
-	add->mode = answer->mode == PAXOS_MODE_MULTI ? 0 : answer->mode;
-	add->learn = answer->learn == PAXOS_LEARN_LEADER ? 0 : answer->learn;
-	if (le32toh(answer->heartbeat_ms) != conf_heartbeat_ms(&host->conf))
-		add->heartbeat_ms = le32toh(answer->heartbeat_ms);
-	if (le32toh(answer->election_ms) != conf_election_ms(&host->conf))
-		add->election_ms = le32toh(answer->election_ms);
-	if (!host->configured && !add->retain && host->kind <= KIND_RAW)
-		add->retain = host->roster.retain;
-	return EXIT_DONE;
-}
 
 /* Keeps the name and the second address that @conf has for the address of @peer. */
 static void keep_details(struct conf_peer *peer, const struct conf *conf)
@@ -194,8 +77,10 @@ static void keep_details(struct conf_peer *peer, const struct conf *conf)
 	}
 }
 
-static int configure(struct host *host, uint16_t node)
+/* With @why, it also formats the disk; see host_set_up(). */
+static int configure(struct host *host, uint16_t node, const char *why)
 {
+	struct layout layout = { .join = true, .node = node };
 	const struct roster *roster = &host->roster;
 	struct conf_peer *peer = must(calloc(PAXOS_JOIN_MEMBERS, sizeof(*peer)));
 	int code;
@@ -209,7 +94,8 @@ static int configure(struct host *host, uint16_t node)
 		if (!host->own.second.family)
 			peer[i].second = (union address) { .v6 = { 0 } };
 	}
-	code = host_configure(host, roster->answer.cluster, node, peer, roster->members);
+	memcpy(layout.cluster, roster->answer.cluster, sizeof(layout.cluster));
+	code = host_set_up(host, &layout, peer, roster->members, why);
 	free(peer);
 	return code;
 }
@@ -236,14 +122,10 @@ static int reserve(struct host *host, uint16_t *node)
 static int renew(struct host *host, const char *why)
 {
 	const struct paxos_join_answer *answer = &host->roster.answer;
-	struct layout layout = { .join = true };
-	int code = require_sponsor(host) ?: host_find_addresses(host) ?: adopt_settings(host) ?:
-		   host_check_erase(host, why) ?: check_outgoing(host) ?:
-		   reserve(host, &layout.node);
+	uint16_t node;
+	int code = require_sponsor(host) ?: host_check_erase(host, why) ?: plan_node(host, 0) ?:
+		   reserve(host, &node) ?: configure(host, node, why);
 
-	memcpy(layout.cluster, answer->cluster, sizeof(layout.cluster));
-	code = code ?: host_erase(host, why) ?: configure(host, layout.node) ?:
-	       host_format(host, &layout, le64toh(answer->journal_size));
 	if (!code && host->disk.ring_size < le64toh(answer->journal_size))
 		warning("this host's journal has %" PRIu64 " MiB, and that of node %u has %" PRIu64 " MiB; if the log does not fit, move the journal with paxosctl resize",
 			host->disk.ring_size >> 20, le16toh(answer->sponsor),
@@ -254,14 +136,8 @@ static int renew(struct host *host, const char *why)
 /* Is it a stopped member whose superblocks do not allow a start? */
 static bool is_damaged(const struct host *host)
 {
-	return standing(host) == PAXOS_STANDING_MEMBER && !is_running(host) &&
+	return standing(host) == PAXOS_STANDING_MEMBER && !host_is_running(host) &&
 	       device_is_overwritten(host->conf.add.device, host->disk.cluster, host->disk.node, 0);
-}
-
-/* Is it a copy of a running member's disk, as in a cloned VM? */
-static bool is_copy(const struct host *host)
-{
-	return own_member(host) && own_member(host)->answers && !is_running(host);
 }
 
 /* Why the disk cannot become or remain a member; NULL if it may. */
@@ -272,7 +148,7 @@ static const char *obstacle(const struct host *host)
 	if (is_damaged(host))
 		return "whose superblocks are corrupt";
 	if (standing(host) == PAXOS_STANDING_MEMBER)
-		return is_copy(host) ? "which is running on another host" : NULL;
+		return host_is_copy(host) ? "which is running on another host" : NULL;
 	if (standing(host) == PAXOS_STANDING_REMOVED)
 		return "which was removed";
 	if (standing(host) == PAXOS_STANDING_TAKEN)
@@ -284,10 +160,10 @@ static const char *obstacle(const struct host *host)
 
 static int prepare(struct host *host)
 {
+	int code;
+
 	/* The members' quorum may still count a node that has just stopped. */
 	if (is_damaged(host)) {
-		int code;
-
 		poll(NULL, 0, 2 * le32toh(host->roster.answer.election_ms));
 		code = roster_fetch(&host->roster, &host->disk);
 		if (code)
@@ -295,10 +171,14 @@ static int prepare(struct host *host)
 	}
 	if (obstacle(host))
 		return renew(host, obstacle(host));
-	if (host_owns_disk(host))
-		return host_keep_file(host);
-	return host_find_addresses(host) ?: adopt_settings(host) ?:
-	       configure(host, host->disk.node);
+	if (host_owns_disk(host) &&
+	    (is_voter(host) || host->other_device || !roster_says(&host->roster, PAXOS_JOIN_ABLE)))
+		return host_apply_role(host, true) ?: host_keep_file(host);
+	/* Until the node votes, a corrected command can restart it with other settings. */
+	code = plan_node(host, host->disk.node);
+	if (code || (host_owns_disk(host) && !host->differs))
+		return code;
+	return configure(host, host->disk.node, NULL);
 }
 
 /* ---- the membership ---- */
@@ -382,7 +262,7 @@ static int become_member(struct host *host)
 		if (code)
 			return code;
 		ask_own_node(host, status.listen);
-		code = await_addition(host) ?: await_contact(host, &status);
+		code = plan_promotion(host) ?: await_addition(host) ?: await_contact(host, &status);
 		if (code || (!obstacle(host) && status.state != PAXOS_STATE_FORGOTTEN))
 			return code;
 		code = renew(host, obstacle(host) ?: "which has lost durable state");
@@ -398,7 +278,8 @@ static int catch_up(struct host *host)
 	struct queued queued;
 	int code;
 
-	step_wait("catch-up", "waiting for the log and the state; start the application now, if there is one");
+	step_wait("catch-up", "waiting for the log and the state%s",
+		  host->service ? "" : "; start the application now, if there is one");
 	outer = output_context("this host is a learner; repeat this command once it can catch up: ");
 	code = wait_for(host->ipc, group, "restored", CATCH_UP_MS, &status);
 	queued_start(&queued, host->ipc, group, CATCH_UP_MS);
@@ -409,21 +290,15 @@ static int catch_up(struct host *host)
 	return code;
 }
 
-static bool is_voter(const struct host *host)
-{
-	return own_member(host) && own_member(host)->voter;
-}
-
 /* The promotion comes last, so a voter has nothing left to do. */
 static int take_over(struct host *host)
 {
-	const struct ipc_group_add *add = &host->conf.add;
 	const char *group = host->conf.group;
 	uint16_t own = host->disk.node;
 	struct outgoing outgoing;
 	int code = catch_up(host) ?: roster_fetch(&host->roster, &host->disk) ?:
-		   require_sponsor(host) ?: host_find_addresses(host) ?:
-		   find_outgoing(host, own, &outgoing);
+		   require_sponsor(host) ?: host_find_addresses(host) ?: plan_promotion(host) ?:
+		   plan_outgoing(host, own, &outgoing);
 
 	if (code || is_voter(host))
 		return code;
@@ -433,12 +308,12 @@ static int take_over(struct host *host)
 	}
 	if (code || host->learner)
 		return code;
-	if (outgoing.voter && add->never_lead && !add->keep_copy && !log_is_reserved(add))
-		warning("this tie-breaker has single-copy = allow: if node %u had refuse, set that in %s and reload",
-			outgoing.voter, host->conf.path);
 	if (outgoing.voter) {
 		step("replace", "making node %u a voter in place of node %u", own, outgoing.voter);
-		return member_ensure(group, PAXOS_MEMBER_REPLACE, outgoing.voter, own);
+		code = member_ensure(group, PAXOS_MEMBER_REPLACE, outgoing.voter, own);
+		if (!code && outgoing.voter != outgoing.here)
+			step_wait("revoke", "the old host still has the key; see \"Rotate the key\" in the security guide");
+		return code;
 	}
 	step("promote", "making node %u a voter", own);
 	return member_ensure(group, PAXOS_MEMBER_PROMOTE, own, 0);
@@ -451,7 +326,7 @@ static int check_nothing_left(struct host *host)
 	int code = EXIT_DONE;
 
 	if (host->replace)
-		code = host_find_addresses(host) ?: find_outgoing(host, host->disk.node, &outgoing);
+		code = host_find_addresses(host) ?: plan_outgoing(host, host->disk.node, &outgoing);
 	if (code || !outgoing.named)
 		return code;
 	return fail(EXIT_REFUSED, "this host is a voter already, so it cannot replace node %u: see paxosctl member remove",
@@ -524,7 +399,7 @@ static void warn_of_rotation(const struct host *host)
 
 int host_join(struct host *host)
 {
-	int code = become_member(host) ?: unit_enable(&host->conf);
+	int code = become_member(host) ?: unit_enable(&host->conf) ?: host_start_service(host);
 
 	if (!code)
 		code = is_voter(host) ? check_nothing_left(host) : take_over(host);
@@ -590,6 +465,7 @@ static const struct option_row join_options[] = {
 	{ "learner", NULL, "do not become a voter", AS_FLAG(learner) },
 	{ "tie-breaker", NULL, "vote, but never lead or run the application",
 	  AS_FLAG(tie_breaker) },
+	{ "server", NULL, "run the application, even in place of a tie-breaker", AS_FLAG(server) },
 #include "options.h"
 	{ 0 },
 };
@@ -598,6 +474,6 @@ COMMAND(join, "join", join_run, CATEGORY_SETUP, "GROUP|FILE [HOST...]",
 	"make this host a member of a running group", .example = "kv host1 --replace host3",
 	.options = join_options, .changes = true,
 	.notes = "Copy the group's key to /etc/paxos/GROUP.key first. HOST is any running member. "
-		 "A member at this host's own address is replaced. Repeat the command if it is "
-		 "interrupted.",
+		 "A member at this host's own address is replaced. The node inherits the settings "
+		 "of the group and of the replaced member. Repeat the command if it is interrupted.",
 	.force = "erase a device that holds other data, or a node that cannot be a member");

@@ -187,6 +187,8 @@ static void call_run(struct call *call)
 		if (!answer)
 			continue;
 		answers++;
+		if (call->request.profiles)
+			continue;
 		if (answer->flags & PAXOS_JOIN_EXISTS && call->request.op == PAXOS_JOIN_QUERY)
 			follow(call, answer);
 		if (answer->flags & PAXOS_JOIN_ABLE)
@@ -227,6 +229,8 @@ static void merge(struct roster_member *member, const struct paxos_join_answer *
 static void find_addresses(struct roster_member *member, const struct roster *roster,
 			   const struct call *call)
 {
+	uint64_t session = 0;
+
 	merge(member, &roster->answer);
 	for (unsigned int i = 0; i < call->count; i++)
 		if (same_cluster(&call->answer[i], &roster->answer))
@@ -235,7 +239,9 @@ static void find_addresses(struct roster_member *member, const struct roster *ro
 		if (!same_cluster(&call->answer[i], &roster->answer) ||
 		    le16toh(call->answer[i].sponsor) != member->node)
 			continue;
+		member->twice |= member->answers && session != call->answer[i].session;
 		member->answers = true;
+		session = call->answer[i].session;
 		if (!member->first.family)
 			member->first = call->to[i];
 	}
@@ -272,7 +278,8 @@ static int digest(struct roster *roster, const struct call *call)
 			return fail(EXIT_REFUSED, "%s and %s belong to two working groups that have the same key: stop the wrong one",
 				    address_print(&roster->sponsor, one),
 				    address_print(&call->to[i], other));
-	memcpy(roster->answered, call->answered, sizeof(roster->answered));
+	for (unsigned int i = 0; i < call->count; i++)
+		roster->answered[i] = le16toh(call->answer[i].sponsor);
 	roster->retain = longest_retain(roster, call);
 	roster->members = roster->answer.members;
 	for (unsigned int i = 0; i < roster->members; i++) {
@@ -301,6 +308,68 @@ int roster_fetch(struct roster *roster, const struct device_label *disk)
 	}
 	call_end(call);
 	return code;
+}
+
+const struct roster_member *roster_find(const struct roster *roster, uint16_t node)
+{
+	for (unsigned int i = 0; i < roster->members; i++)
+		if (roster->member[i].node == node)
+			return &roster->member[i];
+	return NULL;
+}
+
+/* A member's own answer is the best source, and then the sponsor's, which comes first. */
+static void take_profiles(struct roster *roster, const struct paxos_join_answer *answer)
+{
+	for (unsigned int i = 0; i < answer->members; i++) {
+		const struct paxos_profile *profile = &answer->profile[i];
+		int at = paxos_profile_index(roster->profile, profile->node);
+
+		if (!roster_find(roster, le16toh(profile->node)) ||
+		    (at >= 0 && profile->node != answer->sponsor))
+			continue;
+		roster->profile[at < 0 ? paxos_profile_index(roster->profile, 0) : at] = *profile;
+	}
+}
+
+static void take_names(struct roster *roster, const struct call *call, unsigned int at)
+{
+	const struct paxos_join_names *names = &call->answer[at].names;
+
+	if (!at)
+		memcpy(roster->name, names->own, PAXOS_NAME_MAX);
+	else if (strncmp(roster->name, names->own, PAXOS_NAME_MAX))
+		roster->name[0] = '\0';
+	if (names->other_port) {
+		roster->namesake = call->to[at];
+		roster->namesake.v4.sin_port = htons(le16toh(names->other_port));
+	}
+}
+
+int roster_fetch_profiles(struct roster *roster, const char *group)
+{
+	struct call *call = call_begin(roster, PAXOS_JOIN_QUERY, NULL);
+	bool answered;
+
+	call->request.profiles = true;
+	snprintf(call->request.name, sizeof(call->request.name), "%s", group);
+	add_unique(call->to, &call->count, &roster->sponsor);
+	for (unsigned int i = 0; i < roster->members; i++)
+		if (roster->member[i].answers)
+			add_unique(call->to, &call->count, &roster->member[i].first);
+	call_run(call);
+	memset(roster->profile, 0, sizeof(roster->profile));
+	for (unsigned int i = 0; i < call->count; i++) {
+		if (!(call->answer[i].flags & PAXOS_JOIN_PROFILES) ||
+		    !same_cluster(&call->answer[i], &roster->answer))
+			continue;
+		take_profiles(roster, &call->answer[i]);
+		take_names(roster, call, i);
+	}
+	answered = call->answered[0] || !call->count;
+	call_end(call);
+	return answered ? EXIT_DONE :
+			  fail(EXIT_UNKNOWN, "a member has stopped answering: repeat this command");
 }
 
 /* Ends @call.  Returns true if the sponsor has accepted it, and then stores the answer's id. */

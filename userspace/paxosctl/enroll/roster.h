@@ -14,6 +14,7 @@ struct roster_member {
 	uint16_t node;
 	bool voter;
 	bool answers;			/* it is running */
+	bool twice;			/* two nodes answer with its id */
 	union address first, second;	/* family 0: unknown */
 };
 
@@ -31,7 +32,12 @@ struct roster {
 
 	/* From all answers. */
 	uint64_t retain;		/* the most that a member keeps; 0: one keeps everything */
-	bool answered[ROSTER_SEEDS_MAX];	/* by seed */
+	uint16_t answered[ROSTER_SEEDS_MAX];	/* the node at each seed; 0: none answers */
+
+	/* From roster_fetch_profiles(). */
+	struct paxos_profile profile[PAXOS_PROFILES];
+	char name[PAXOS_NAME_MAX + 1];	/* if all members that answer use the same; else empty */
+	union address namesake;		/* a member's host runs another group of that name here */
 };
 
 void roster_set_key(struct roster *roster, const uint8_t key[PAXOS_KEY_SIZE]);
@@ -41,6 +47,10 @@ void roster_add_seed(struct roster *roster, const union address *address);
 void roster_add_peers(struct roster *roster, const struct conf *conf);
 /* Asks the seeds and the members that they name, also about @disk.  Returns an exit status. */
 int roster_fetch(struct roster *roster, const struct device_label *disk);
+/* After that, asks the members that have answered for profiles, and about the name @group. */
+int roster_fetch_profiles(struct roster *roster, const char *group);
+/* NULL if @node is not a member. */
+const struct roster_member *roster_find(const struct roster *roster, uint16_t node);
 
 /* These ask the sponsor.  False: it did not answer, or did not accept; fetch again and repeat. */
 bool roster_reserve(struct roster *roster, uint16_t *node);

@@ -2,9 +2,10 @@
 /*
  * The steps that create and join take on this host.
  *
- * The order is: stop, erase, write the file, format, start.  An interruption therefore never leaves
- * a node's disk with a file that describes another node.
+ * The order is: check, stop, erase, write the file, format, start.  An interruption therefore never
+ * leaves a node's disk with a file that describes another node.
  */
+#include <endian.h>
 #include <inttypes.h>
 #include <libgen.h>
 #include <stdio.h>
@@ -22,6 +23,7 @@
 #include "../inspect/inspect.h"
 #include "../procedure/edit.h"
 #include "../procedure/file.h"
+#include "../procedure/node.h"
 #include "../procedure/step.h"
 #include "../procedure/unit.h"
 #include "../status/wait.h"
@@ -59,7 +61,7 @@ int host_check_erase(const struct host *host, const char *why)
 }
 
 /* A unit that keeps trying to start the node would get in the way too. */
-int host_stop(struct host *host)
+static int host_stop(struct host *host)
 {
 	const char *group = host->conf.group;
 	struct ipc_status status;
@@ -71,10 +73,10 @@ int host_stop(struct host *host)
 	return code || ipc_status(host->ipc, group, &status) ? code : group_stop(host->ipc, group);
 }
 
-int host_erase(struct host *host, const char *why)
+static int erase(struct host *host, const char *why)
 {
 	/* An unused disk may come into use until its node has stopped. */
-	int code = host_check_erase(host, why) ?: host_stop(host) ?: host_check_erase(host, why);
+	int code = host_check_erase(host, why);
 
 	if (code || !host->disk.node)
 		return code;
@@ -83,7 +85,6 @@ int host_erase(struct host *host, const char *why)
 		marker_clear_node(host->disk.cluster, host->disk.node);
 	code = device_erase(host->conf.add.device);
 	host->disk = (struct device_label) { 0 };
-	host->erased = true;
 	return code;
 }
 
@@ -131,7 +132,8 @@ union address host_wildcard(const struct host *host, const struct conf_peer *pee
 	return any;
 }
 
-static char *conf_text(const struct host *host, const struct conf_peer *peer, unsigned int peers)
+static char *conf_text(const struct host *host, const struct layout *layout,
+		       const struct conf_peer *peer, unsigned int peers)
 {
 	struct ipc_group_add add = host->conf.add;
 	char *text = NULL;
@@ -140,6 +142,8 @@ static char *conf_text(const struct host *host, const struct conf_peer *peer, un
 
 	add.listen = host_wildcard(host, peer, peers);
 	add.role = 0;
+	add.node = layout->node;
+	memcpy(add.cluster, layout->cluster, sizeof(add.cluster));
 	write_settings(file, &add);
 	write_peer(file, add.node, &host->own);
 	for (const struct conf_peer *at = peer; at < peer + peers; at++)
@@ -150,38 +154,19 @@ static char *conf_text(const struct host *host, const struct conf_peer *peer, un
 	return text;
 }
 
-int host_configure(struct host *host, const uint8_t cluster[16], uint16_t node,
-		   const struct conf_peer *peer, unsigned int peers)
+static int write_file(struct host *host, const struct layout *layout, const char *text)
 {
-	struct conf *conf = &host->conf, *parsed;
-	char *text, *copy;
-	int code;
+	struct conf *conf = &host->conf;
 
-	/* A command from before "recover --to" still names the disk with the old log. */
-	if (host->other_device && host->disk.node && !host_owns_disk(host))
-		return conf_fail(conf, EXIT_REFUSED, 0,
-				 "%s holds a node of another cluster than this file's, perhaps from before a recovery, and starting it could continue a second log: omit --device",
-				 conf->add.device);
-	parsed = must(malloc(sizeof(*parsed)));
-	memcpy(conf->add.cluster, cluster, sizeof(conf->add.cluster));
+	memcpy(conf->add.cluster, layout->cluster, sizeof(conf->add.cluster));
 	conf->line[SETTING(cluster)] = 1;
-	conf->add.node = node;
-	text = conf_text(host, peer, peers);
-	copy = must(strdup(text));
-	code = conf_read_text("the new file", copy, parsed) ?: conf_place(parsed, node) ?:
-	       group_check_module(host->ipc, &parsed->add) ?: host_stop(host) ?:
-	       conf_check_listen(parsed);
-	if (!code) {
-		step("configure", "writing %s for node %u", conf->path, node);
-		code = create_parent(conf->path, 0755) ?:
-		       file_replace(conf->path, text, strlen(text));
-	}
+	conf->add.node = layout->node;
+	conf->node = layout->node;
 	host->configured = true;
+	host->written = true;
 	host->differs = NULL;
-	free(parsed);
-	free(copy);
-	free(text);
-	return code;
+	step("configure", "writing %s for node %u", conf->path, layout->node);
+	return create_parent(conf->path, 0755) ?: file_replace(conf->path, text, strlen(text));
 }
 
 int host_add_peer(struct host *host, const struct conf_peer *peer)
@@ -233,19 +218,93 @@ static int default_size(const char *device, uint64_t *size)
 	return EXIT_DONE;
 }
 
-int host_format(struct host *host, const struct layout *layout, uint64_t size)
+/* Sets *@size for the new journal.  By default, that is the size of the sponsor's. */
+static int check_device(const struct host *host, bool overwrite, uint64_t *size)
 {
 	const char *device = host->conf.add.device;
-	int code = host->size ? EXIT_DONE : default_size(device, &size);
+	int code;
 
+	*size = host->size ?: le64toh(host->roster.answer.journal_size);
+	code = host->size ? EXIT_DONE : default_size(device, size);
 	if (!code && !strncmp(device, marker_directory(), strlen(marker_directory())))
 		code = create_parent(device, 0755);
-	if (code)
-		return code;
+	return code ?: format_check(device, *size, overwrite);
+}
+
+static int format(struct host *host, const struct layout *layout, bool overwrite, uint64_t size)
+{
+	const char *device = host->conf.add.device;
+	int code;
+
 	step("format", "formatting %s for node %u", device, layout->node);
-	code = format_disk(device, layout, host->size ?: size, host->force || host->erased);
+	code = format_disk(device, layout, size, overwrite);
 	if (!code && !device_label(device, &host->disk))
 		code = fail(EXIT_REFUSED, "cannot read %s back", device);
+	return code;
+}
+
+/* A command from before "recover --to" still names the disk with the old log. */
+static int check_kept_disk(const struct host *host)
+{
+	if (!host->other_device || host_owns_disk(host))
+		return EXIT_DONE;
+	return conf_fail(&host->conf, EXIT_REFUSED, 0,
+			 "%s holds a node of another cluster than this file's, perhaps from before a recovery, and starting it could continue a second log: omit --device",
+			 host->conf.add.device);
+}
+
+static const char *service(const struct host *host)
+{
+	const struct ipc_group_add *add = &host->conf.add;
+
+	return host->tie_breaker || (add->never_lead && !add->shared) ? NULL : host->service;
+}
+
+/* A package may have started the service before it was configured for the group. */
+int host_start_service(const struct host *host)
+{
+	return unit_start_service(service(host), host->written);
+}
+
+/* A running node holds its port and its device, so it is stopped for the last checks. */
+static int check_and_stop(struct host *host, const struct conf *parsed, const char *why,
+			  uint64_t *size)
+{
+	struct ipc_status status;
+	bool running = !ipc_status(host->ipc, host->conf.group, &status);
+	int code = (why ? host_check_erase(host, why) : check_kept_disk(host)) ?:
+		   group_check_module(host->ipc, &parsed->add) ?: unit_check_service(service(host));
+
+	if (!code && running)
+		code = host_stop(host);
+	if (code)
+		return code;
+	code = conf_check_listen(parsed);
+	if (!code && why)
+		code = check_device(host, host->force || host->disk.node, size);
+	if (code && running && host->configured)
+		node_start(&host->conf, &status);
+	return code || running ? code : host_stop(host);
+}
+
+int host_set_up(struct host *host, const struct layout *layout, const struct conf_peer *peer,
+		unsigned int peers, const char *why)
+{
+	char *text = conf_text(host, layout, peer, peers), *copy = must(strdup(text));
+	struct conf *parsed = must(malloc(sizeof(*parsed)));
+	bool overwrite = host->force || host->disk.node;
+	uint64_t size = 0;
+	int code = conf_read_text("the new file", copy, parsed) ?:
+		   conf_place(parsed, layout->node) ?: check_and_stop(host, parsed, why, &size);
+
+	if (!code && why)
+		code = erase(host, why);
+	code = code ?: write_file(host, layout, text);
+	if (!code && why)
+		code = format(host, layout, overwrite, size);
+	free(parsed);
+	free(copy);
+	free(text);
 	return code;
 }
 

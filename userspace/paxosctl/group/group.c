@@ -4,6 +4,7 @@
  * group del.
  */
 #include <errno.h>
+#include <grp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,20 +61,36 @@ int group_check_module(struct ipc *ipc, const struct ipc_group_add *add)
 	return add->locks ? lock_load_module() : EXIT_DONE;
 }
 
+/* A name that is truncated here is too long for the module as well, which ignores it. */
+static const char *name_gid(uint32_t gid, char *text, size_t size)
+{
+	const struct group *group = getgrgid(gid);
+
+	if (group)
+		snprintf(text, size, "%s", group->gr_name);
+	else
+		snprintf(text, size, "%u", gid);
+	return text;
+}
+
 static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
 {
-	char problem[IPC_PROBLEM_MAX];
+	char problem[IPC_PROBLEM_MAX], gid[2 * PAXOS_NAME_MAX];
 	struct device_label disk;
 	int error, code = device_open_block(add->device, &add->device_fd, &add->backing_fd);
 
 	if (code)
 		return code;
 	add->backed = add->backing_fd >= 0;
+	add->gid_name = add->shared ? name_gid(add->gid, gid, sizeof(gid)) : NULL;
 	error = ipc_group_add(ipc, add, group);
+	/* Older modules refuse that attribute, and still older ones the file too. */
+	add->gid_name = NULL;
+	if (error == -EOPNOTSUPP && add->shared)
+		error = ipc_group_add(ipc, add, group);
 	if (add->backed) {
 		add->backed = false;
 		close(add->backing_fd);
-		/* Older modules refuse that attribute. */
 		if (error == -EOPNOTSUPP)
 			error = ipc_group_add(ipc, add, group);
 	}

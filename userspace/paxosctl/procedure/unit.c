@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Runs systemctl for paxos@GROUP.service. */
+/* Runs systemctl for paxos@GROUP.service, and for the application's unit. */
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
@@ -12,15 +12,13 @@
 #include "unit.h"
 
 /* Its standard output must not mix with the procedure's result. */
-static bool systemctl(const char *option, const char *verb, const struct conf *conf)
+static bool run_systemctl(const char *option, const char *verb, const char *unit)
 {
-	char unit[PAXOS_NAME_MAX + sizeof("paxos@.service")];
 	const char *const argv[] = { "systemctl", option, verb, unit, NULL };
 	posix_spawn_file_actions_t actions;
 	int status = 1;
 	pid_t child;
 
-	snprintf(unit, sizeof(unit), "paxos@%s.service", conf->group);
 	signal(SIGCHLD, SIG_DFL);
 	posix_spawn_file_actions_init(&actions);
 	posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
@@ -28,6 +26,34 @@ static bool systemctl(const char *option, const char *verb, const struct conf *c
 		waitpid(child, &status, 0);
 	posix_spawn_file_actions_destroy(&actions);
 	return !status;
+}
+
+static bool systemctl(const char *option, const char *verb, const struct conf *conf)
+{
+	char unit[PAXOS_NAME_MAX + sizeof("paxos@.service")];
+
+	snprintf(unit, sizeof(unit), "paxos@%s.service", conf->group);
+	return run_systemctl(option, verb, unit);
+}
+
+int unit_check_service(const char *unit)
+{
+	if (!unit || (*unit != '-' && run_systemctl("--quiet", "cat", unit)))
+		return EXIT_DONE;
+	return fail(EXIT_MISSING, "systemd has no unit %s: install the application first", unit);
+}
+
+int unit_start_service(const char *unit, bool restart)
+{
+	if (!unit || (!restart && run_systemctl("--quiet", "is-active", unit)))
+		return EXIT_DONE;
+	step("service", "starting %s", unit);
+	/* It may have exceeded its start limit while the group was absent. */
+	if (run_systemctl("--quiet", "is-failed", unit))
+		run_systemctl("--quiet", "reset-failed", unit);
+	if (run_systemctl("--no-block", restart ? "restart" : "start", unit))
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "cannot start %s: see journalctl -u %s", unit, unit);
 }
 
 /* The unit reads the standard file, and runs in the first network namespace. */

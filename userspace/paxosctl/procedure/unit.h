@@ -16,4 +16,8 @@ int unit_restart(const struct conf *conf);
 /* Stops the unit, if it exists, and keeps it from starting at boot. */
 int unit_disable(const struct conf *conf);
 
+/* For the application's @unit, which may be NULL.  The second does not wait for it. */
+int unit_check_service(const char *unit);
+int unit_start_service(const char *unit, bool restart);
+
 #endif

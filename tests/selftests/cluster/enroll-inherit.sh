@@ -1,0 +1,129 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# What a rebuilt host inherits, and the mistakes that create and join refuse or repair.
+. ./enroll-lib.sh
+
+cp /etc/group /tmp/group.saved
+# Each host may have another number for the Unix group.
+app_is() { { cat /tmp/group.saved && [ "$1" = absent ] || echo "app:x:$1:"; } >/etc/group; }
+as_app() { at "$1" setpriv-full --reuid 65534 --regid "$2" --clear-groups paxosctl "${@:3}"; }
+restart() { stop_node "$1" && on "$1" up "$(conf "$1")"; }
+setup=(--gid app --tie-breaker 10.1.0.3)
+
+with_roles() {
+	app_is 1234 && new_group "${setup[@]}" && sed -i '1a single-copy = refuse' "$(conf 3)" &&
+		sed -i '1a priority = 7' "$(conf 2)" && on 3 up --reload "$(conf 3)" &&
+		on 2 up --reload "$(conf 2)" && values 1 5 && settled 3 1 2 3
+}
+
+wiped_server() {
+	rebuild 2 && app_is absent && refuses 5 "Unix group app, which this host lacks" join 2 10.1.0.3 &&
+		[ ! -e "$(conf 2)" ] && app_is 2345 && join 2 10.1.0.3 && as_app 2 2345 propose kv hello &&
+		is 7 field 2 priority && settled 3 1 2 3
+}
+
+is_tie_breaker() { is true field "$1" never_lead && is true field "$1" keep_copy && is null field "$1" gid; }
+
+wiped_tie_breaker() {
+	rebuild 3 && stop_node 1 && restart 2 && app_is 1234 && on 1 up "$(conf 1)" && px 1 wait kv ready &&
+		join 3 10.1.0.1 && is_tie_breaker 3 && rebuild 3 && create 3 "${setup[@]}" &&
+		is_tie_breaker 3 && unchanged create 3 "${setup[@]}"
+}
+
+learner_stays() {
+	founders+=(10.1.0.4)
+	rebuild 4 && join 4 10.1.0.1 --learner && unchanged create 4 "${setup[@]}" && rebuild 4 &&
+		create 4 "${setup[@]}" && is false field 4 voter && px 1 status kv --strict &&
+		join 4 && is true field 4 voter && px 1 member remove kv "$(field 4 node)"
+}
+
+options_override() {
+	rebuild 4 && stop_node 3 && join 4 10.1.0.1 --replace 10.1.0.3 --gid app &&
+		is false field 4 never_lead && rebuild 3 && stop_node 4 &&
+		killed_at catch-up join 3 10.1.0.1 --replace 10.1.0.4 && is 1234 field 3 gid && restart 3 &&
+		join 3 --tie-breaker && is_tie_breaker 3 && settled 3 1 2 3 &&
+		rebuild 3 && join 3 10.1.0.1 --server && as_app 3 1234 propose kv hello &&
+		rebuild 3 && create 3 "${setup[@]}" && is false field 3 never_lead
+}
+
+conflicts() {
+	local id
+	id=$(field 2 node) && cp "$(conf 2)" /tmp/kv.saved && sed -i '/^gid/d' "$(conf 2)" && restart 2 &&
+		comes_true 5 refuses 4 "node $id needs gid = app" px 1 status kv --check --strict &&
+		comes_true 5 px 2 status kv --check &&
+		sed '1a election = 5s' /tmp/kv.saved >"$(conf 2)" && restart 2 &&
+		comes_true 5 refuses 4 "node $id has election = 5000" px 1 status kv --check --strict &&
+		cp /tmp/kv.saved "$(conf 2)" && restart 2 && settled 3 1 2 3
+}
+
+refusal_changes_nothing() {
+	stop_node 2 && refuses 5 "cannot open /dev/vdx" on 2 join "$(conf 2)" --device /dev/vdx &&
+		refuses 2 "cannot allocate" on 2 join "$(conf 2)" --device /tmp/host2/new --size 1000G &&
+		[ ! -e /tmp/host2/new ] && cmp "$(conf 2)" /tmp/kv.saved && on 2 up "$(conf 2)" &&
+		cp "$(conf 4)" /tmp/kv.saved && on 4 up "$(conf 4)" &&
+		refuses 2 "has space for" join 4 --force --size 1000G && cmp "$(conf 4)" /tmp/kv.saved &&
+		px 4 -j status kv && wipe 4 && settled 3 1 2 3
+}
+
+join_jobs() { on 4 join /tmp/host4/jobs.conf --device "$(disk_of 4)" "$@"; }
+
+other_group() {
+	local voters
+	voters=$(voter_ids 1) && wipe 5 && cp -p /tmp/enroll.key /tmp/host4/jobs.key &&
+		refuses 2 "is called kv" join_jobs 10.1.0.1 --replace 10.1.0.3 &&
+		paxosctl format "$(disk_of 5)" --cluster new --node 1 --voters 1 &&
+		px 1 group add jobs --device "$(disk_of 5)" --listen 10.1.0.1:7401 --key-file /tmp/enroll.key &&
+		refuses 2 "group jobs runs at 10.1.0.1:7401" join_jobs 10.1.0.1 && px 1 down jobs &&
+		[ ! -e /tmp/host4/jobs.conf ] && is "$voters" voter_ids 1 && join_jobs 10.1.0.1 --learner &&
+		px 4 down jobs && px 1 member remove kv "$(sed -n 's/^node = //p' /tmp/host4/jobs.conf)"
+}
+
+running_clone() {
+	rebuild 4 && stop_node 3 && dd if="$(disk_of 3)" of="$(disk_of 4)" bs=1M iflag=direct oflag=direct &&
+		on 3 up "$(conf 3)" && settled 3 1 &&
+		sed "s/10.1.0.3/10.1.0.4/; s|$(disk_of 3)|$(disk_of 4)|" "$(conf 3)" >"$(conf 4)" &&
+		on 4 up "$(conf 4)" && join 4 --force && settled 4 1 3 4
+}
+
+moved_journal() { on 2 resize "$(conf 2)" /tmp/host2/moved && unchanged create 2 --gid app; }
+lost_key() { wipe 1 && refuses 2 "copy its key from there" create 1 && [ ! -e "$(key_of 1)" ]; }
+
+begin "inheritance"
+ok "a group has a gid, a priority and a tie-breaker" with_roles
+ok "a wiped server gets the Unix group by name" wiped_server
+ok "a wiped tie-breaker keeps its settings, although the others have restarted" wiped_tie_breaker
+ok "create keeps a learner, and join promotes it" learner_stays
+ok "options override a role, and correct an interrupted replacement" options_override
+ok "the strict check names a member whose settings conflict" conflicts
+ok "a refused join leaves the file, the disk and the node" refusal_changes_nothing
+ok "a forgotten port joins no other group, but names may differ" other_group
+ok "a running clone becomes a new member" running_clone
+ok "create accepts a journal that resize has moved" moved_journal
+ok "a wiped first host does not generate a second key" lost_key
+mv /tmp/group.saved /etc/group
+
+wrong_order() {
+	wipe 1 && create 1 && cp -p "$(key_of 1)" /tmp/enroll.key && rebuild 2 &&
+		founders=(10.1.0.2 10.1.0.1 10.1.0.3) && refuses 2 "in the same order" create 2
+}
+
+begin "the order of the hosts"
+ok "a host that lists itself first is refused" wrong_order
+
+# As after a reboot, the host gets another temporary address.
+renew_address() {
+	at 4 ip -6 addr flush dev eth0 scope global &&
+		at 4 ip addr add fd01::4/64 dev eth0 nodad mngtmpaddr && sleep 3
+}
+
+temporary_address() {
+	founders=('[fd01::1]' '[fd01::2]' '[fd01::3]')
+	new_group && at 4 sysctl -w net.ipv6.conf.eth0.use_tempaddr=2 && rebuild 4 && renew_address &&
+		at 4 ip -6 addr show dev eth0 | grep temporary && join 4 '[fd01::1]' && stop_node 4 &&
+		renew_address && on 4 up "$(conf 4)" && settled 4 1 4 &&
+		at 4 sysctl -w net.ipv6.conf.eth0.use_tempaddr=0 && renew_address
+}
+
+begin "IPv6 privacy addresses"
+ok "a new host returns after a reboot" temporary_address
+begin "end of enroll-inherit"
