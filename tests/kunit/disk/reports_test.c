@@ -12,6 +12,7 @@ struct paxos_request {};
 
 #include "../../../include/paxos/application.h"
 #include "../../../kmod/engine/disktest.h"
+#include "../../../kmod/engine/profiles.h"
 #include "../../../kmod/engine/reports.h"
 #include "../../../kmod/engine/retain.h"
 #include "../../../kmod/machine/view.h"
@@ -29,6 +30,7 @@ struct paxos_group {
 	struct paxos_journal *journal;
 	struct paxos_retain retain;
 	struct paxos_reports reports;
+	struct paxos_profiles profiles;
 	struct paxos_disktest disktest;
 	struct paxos_claims claims;
 	struct {
@@ -83,6 +85,7 @@ static void swap_pointers(void *a, void *b)
 #define paxos_replica_reporters(replica)	trusted
 #define paxos_replica_session(replica, i)	sessions[i]
 #define paxos_log_first(log)			(node.published.view.trim + 1)
+#define paxos_profiles_poll(group)		((void)0)
 #define paxos_retain_wanted(group)		0
 #define paxos_requester_released(socket)	false
 #define paxos_requester_put(socket)		((void)0)
@@ -140,7 +143,7 @@ static void meet(u32 member, bool older)
 static void hear(u32 member, u64 number, u64 slot)
 {
 	struct paxos_node_report report = {
-		.number = number, .claims = !!slot,
+		.number = number, .claims = !!slot, .profiles = member == C,
 		.claim = { { .name = "libpaxos", .held = true, .saved = true, .slot = slot } },
 	};
 	u8 body[PAXOS_REPORT_MAX];
@@ -167,6 +170,23 @@ static void a_start_waits_for_a_majority_and_for_lost_reports(struct kunit *test
 	KUNIT_EXPECT_TRUE(test, saved->unknown);
 	hear(B, 1, 0);
 	KUNIT_EXPECT_TRUE(test, is_unbounded());
+}
+
+/* Node B has module 0.4.0, and so may node C after a restart. */
+static void a_profile_is_sent_only_to_a_session_that_accepts_it(struct kunit *test)
+{
+	start(test);
+	node.profiles.list[0].node = cpu_to_le16(1);
+	meet(C, false);
+	KUNIT_EXPECT_EQ(test, sent.profile.node, 0);
+	hear(C, 1, 0);
+	KUNIT_EXPECT_EQ(test, le16_to_cpu(sent.profile.node), 1);
+	meet(C, false);
+	KUNIT_EXPECT_EQ(test, sent.profile.node, 0);
+	hear(C, 1, 0);
+	meet(B, false);
+	hear(B, 1, 0);
+	KUNIT_EXPECT_EQ(test, sent.profile.node, 0);
 }
 
 static void only_the_newest_report_of_a_members_session_counts(struct kunit *test)
@@ -241,6 +261,7 @@ static void a_claim_counts_only_within_this_log(struct kunit *test)
 
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_start_waits_for_a_majority_and_for_lost_reports),
+	KUNIT_CASE(a_profile_is_sent_only_to_a_session_that_accepts_it),
 	KUNIT_CASE(only_the_newest_report_of_a_members_session_counts),
 	KUNIT_CASE(the_application_is_remembered_until_no_member_has_it),
 	KUNIT_CASE(retain_goes_on_when_only_an_older_server_is_up),

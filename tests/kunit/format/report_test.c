@@ -5,6 +5,7 @@
 
 static const struct paxos_node_report sample = {
 	.number = 7, .trim = 40, .wanted = 90, .disk_ms = 70000, .test_disk = true, .claims = 2,
+	.profiles = true, .profile = { .node = 0x0101, .priority = 7, .gid = "redis" },
 	.claim = {
 		{ "libpaxos", true, true, 50,
 		  { PAXOS_PRESENCE_ABSENT, true, true, 8000, 60, 55, ~0ull, "disk\tfull" } },
@@ -13,7 +14,7 @@ static const struct paxos_node_report sample = {
 };
 
 /* Where the first claim begins in a body. */
-#define FIRST	(PAXOS_BODY_SIZE + sizeof(__le32))
+#define FIRST	(PAXOS_BODY_SIZE + 2 * sizeof(__le32) + sizeof(struct paxos_profile))
 
 static bool read_body(struct lab *lab, u32 length, u64 now_us, struct paxos_node_report *report)
 {

@@ -11,6 +11,7 @@
 
 #include "../../lib/history.h"
 #include "../application/application.h"
+#include "../group/profile.h"
 #include "../group/restart.h"
 #include "../lock/table.h"
 #include "unfinished.h"
@@ -185,6 +186,7 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 		}
 	}
 	unfinished_list(status, file);
+	profile_list_conflicts(status, file);
 	fclose(file);
 	text[size - 1] = '\0';
 }
