@@ -43,6 +43,8 @@ add_tier lab symbol-versions 30 "The symbols of 0.3.0 keep their versions, and a
 	built for it runs."
 add_tier lab fragmented 60 "Groups work in fragmented memory, and long values take about their own
 	size."
+add_tier check inherit 40 "A wiped host returns with its settings, and a mistaken join is refused or
+	repaired."
 add_tier lab enroll 120 "create and join when they are repeated, killed at each step, concurrent,
 	run on wiped hosts, or combined with the commands of the tier upkeep."
 add_tier lab upkeep 300 "key rotate, resize, backup and recover lose nothing under load, and resume
@@ -96,6 +98,8 @@ tier_storage() { in_guest stock full 1500 "$storage_parts" --virtual-time; }
 tier_timing() { in_guest stock full 1500 "delay priority memory $timing_parts" --virtual-time; }
 tier_guards() { in_guest stock full 1500 "$guard_parts" --virtual-time; }
 tier_enroll() { in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire" --virtual-time; }
+tier_enroll() { in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep" --virtual-time; }
+tier_inherit() { in_guest stock full 900 enroll-inherit --virtual-time; }
 tier_recovery() { in_guest stock full 1500 "$recovery_parts" --virtual-time; }
 
 tier_selftests-long() {

@@ -32,9 +32,10 @@ add_tier lab docs-applications 100 "The recovery procedures keep the data of lib
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
 add_tier lab outcomes-long 320 "More seeded faults of links, disks, files, clocks and processes,
 	in groups of many shapes, with each kind of application. Size: 15 seeds; with LONG=1, 204."
-add_tier packages,long procedures 850 "create, join, key rotate, resize, backup and recover lose
-	nothing on three hosts with systemd, under load. The example playbook works with Debian's
-	Ansible."
+add_tier packages,long procedures 550 "create, join, key rotate, resize, backup and recover lose
+	nothing on three hosts with systemd, under load."
+add_tier packages,long playbook 300 "With Debian's Ansible and systemd, the example playbook creates a
+	Redis group, and restores a wiped server."
 add_tier long bench-hosts 300 "bench/hosts compares three guests with etcd over ssh, and leaves
 	nothing behind."
 add_tier long procedure-cuts 630 "The commands of the tier procedures finish their job after a power
@@ -50,7 +51,7 @@ add_tier packages newcomer 900 "In a fresh Debian 13, make demo passes in a clon
 	history."
 
 need history upgrades upgrades-old updates newcomer
-need root bench-hosts boots procedures debian updates rpm newcomer
+need root bench-hosts boots procedures playbook debian updates rpm newcomer
 
 tier_docs() { with_module stock tests/acceptance/docs/run; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
@@ -66,7 +67,8 @@ tier_powercuts-long() {
 }
 
 tier_bench-hosts() { tests/lab/install.sh ssh && with_module stock tests/bench/remote/test; }
-tier_procedures() { tests/lab/install.sh ansible && with_module stock tests/system/procedures; }
+tier_procedures() { with_module stock tests/system/procedures; }
+tier_playbook() { tests/lab/install.sh ansible && with_module stock tests/system/playbook; }
 tier_procedure-cuts() { with_module stock tests/system/procedure-cuts; }
 tier_secrets() { with_module stock tests/system/secrets; }
 tier_hibernation() { with_module stock tests/system/hibernate; }

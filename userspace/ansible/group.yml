@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Creates group kv on the hosts of the inventory group "paxos", and restores a host that was wiped.
-# The hosts need the packages, and must resolve each other's inventory names.
+# The hosts need the packages, and must resolve each other's inventory names.  Install and
+# configure the application first, and name its unit with --service: a restored server cannot vote
+# until the application has fetched the state.
 #
 #   paxosctl genkey --output kv.key     # once, beside this file; ansible-vault can encrypt it
 #   ansible-playbook -i INVENTORY group.yml
@@ -13,7 +15,7 @@
   gather_facts: false
   vars:
     paxos_group: kv
-    paxos_options: ""   # for example: --for redis --device /dev/vdb
+    paxos_options: ""   # for example: --for redis --service redis-server --device /dev/vdb
   tasks:
     # A host that has a key keeps it: only "paxosctl key rotate" can replace it safely.
     - name: Install the key

@@ -17,8 +17,16 @@ two_servers() {
 server_is_replaced() {
 	kill_server 2 && stop_node 2 && rebuild 4 &&
 		refuses 3 "this host is a learner" join 4 10.1.0.3 "${kind[@]}" --replace 2 -t 5 &&
-		launch 4 && join 4 10.1.0.3 "${kind[@]}" --replace 2 && is 42 ask 4 GET precious &&
+		launch 4 && join 4 && is 42 ask 4 GET precious &&
 		is 1 restores 4 && is "1 3 4" voter_ids 1
+}
+
+server_is_rebuilt() {
+	local joining
+	kill_server 4 && rebuild 4 && rm -r "$(directory 4)" || return
+	join 4 10.1.0.3 & joining=$!
+	comes_true 20 px 4 -j status kv && launch 4 && wait $joining && is 42 ask 4 GET precious &&
+		is OK ask 4 SET more 43
 }
 
 tie_breaker_is_rebuilt() {
@@ -35,5 +43,6 @@ tie_breaker_lacks_the_state() {
 begin_group "create and join"
 check "two servers and a tie-breaker are created" two_servers
 check "a new server gets the state before it replaces the old one" server_is_replaced
+check "a wiped server returns without options" server_is_rebuilt
 check "the tie-breaker is rebuilt after a trim" tie_breaker_is_rebuilt
 check "a recovered tie-breaker is not restored without the program" tie_breaker_lacks_the_state

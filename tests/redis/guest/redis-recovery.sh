@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # Redis with retain, salvage and reformatted disks.  Runs in virtual time.
-. ./hosts.sh
+. ./enroll-lib.sh
 . ./redis/redis-lib.sh
 
 # Other values fill the log more cheaply than Redis commands do.
@@ -180,6 +180,17 @@ ok "a running server saves its data under another name and exits" reformatted_un
 ok "a backup is refused although the new log is longer" backup_on_longer_log
 ok "a backup is not served while the bootstrap is pending" backup_before_bootstrap
 ok "the host serves the group's data once the backup is renamed" follows_advice
+
+wiped_server_returns() {
+	local joining
+	new_group --for redis --gid $redis_users && serve_all && counts 1 5 5 && saved 1 && saved 3 &&
+		kill_server 2 && rebuild 2 && rm -r /tmp/redis2 || return
+	join 2 10.1.0.1 & joining=$!
+	comes_true 20 px 2 -j status kv && launch 2 && wait $joining && counts 2 1 6 && settled 3 1 2 3
+}
+
+begin_redis "create and join"
+ok "a wiped server returns without options" wiped_server_returns
 
 begin_redis "cleanup"
 options=

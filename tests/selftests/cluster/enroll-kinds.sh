@@ -15,13 +15,12 @@ named_hosts() {
 	paxosctl genkey --output /tmp/named.key && unchanged paxosctl genkey --output /tmp/named.key &&
 		cp -p /tmp/named.key /tmp/enroll.key || return
 	for i in 1 2 3; do
-		rebuild $i && as_host $i create $i --tie-breaker host3 --retain 10 || return
+		rebuild $i && as_host $i create $i --tie-breaker host3 --retain 10 --single-copy refuse || return
 	done
 	as_host 1 settled 3 1 && is true field 3 never_lead && is false field 1 never_lead &&
 		on 1 status kv | grep ' host3$' && on 1 -j member list kv | grep -F '"name":"host1"' &&
 		px 1 trim kv "$(chosen 1)" --all && rebuild 3 &&
-		refuses 0 "single-copy = allow" as_host 3 create 3 --tie-breaker host3 --retain 10 &&
-		is true field 3 never_lead &&
+		as_host 3 join 3 host1 && is true field 3 never_lead && is true field 3 keep_copy &&
 		rebuild 4 && as_host 4 join 4 host1 --replace host2 && is 10 field 4 retain &&
 		as_host 1 settled 3 1 && on 1 member list kv | grep ' host4$'
 }
@@ -48,18 +47,36 @@ rm /etc/hosts
 
 lock_group() {
 	[ -e /sys/fs/cgroup/cgroup.procs ] || mount -t cgroup2 none /sys/fs/cgroup || return
-	insmod /paxos_lock.ko && new_group --for locks && px 1 lock kv one -c true && rebuild 4 &&
+	insmod /paxos_lock.ko && new_group --for locks --gid 1234 && px 1 lock kv one -c true && rebuild 4 &&
 		stop_node 2 && join 4 10.1.0.1 --replace 2 && px 4 lock kv one -c true && settled 3 1 3 4
+}
+
+wiped_lock_server() {
+	rebuild 3 && join 3 10.1.0.1 && mkdir /sys/fs/cgroup/app && chown -R 65534 /sys/fs/cgroup/app &&
+		echo $BASHPID >/sys/fs/cgroup/app/cgroup.procs &&
+		at 3 setpriv-full --reuid 65534 --regid 1234 --clear-groups paxosctl lock kv one -c true
 }
 
 machine_group() {
 	new_group --for machine && rebuild 4 && join 4 10.1.0.1 --tie-breaker && is machine field 4 kernel
 }
 
+table() { at "$1" cat /proc/net/paxos_table; }
+update() { at "$1" sh -c "echo $1 10 100 16 >/proc/net/paxos_table"; }
+
+wiped_machine_server() {
+	insmod /paxos_table.ko && px 1 wait kv restored && update 1 &&
+		comes_true 10 refuses 0 " w1=10 " table 1 && rmmod paxos_table && rebuild 2 &&
+		insmod /paxos_table.ko && join 2 10.1.0.1 && update 2 &&
+		comes_true 10 refuses 0 " w1=10 w2=10 " table 2 && rmmod paxos_table
+}
+
 begin "locks"
 ok "a lock group is created, and a host replaced" lock_group
+ok "a wiped server grants locks to the application's user" wiped_lock_server
 begin "a kernel state machine"
 ok "a new host gets the group's kind" machine_group
+ok "a wiped server restores the state" wiped_machine_server
 ok "paxos_lock unloads" comes_true 10 rmmod paxos_lock
 
 ip link add br1 up type bridge

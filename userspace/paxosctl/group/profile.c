@@ -96,11 +96,10 @@ static const char *kind_of(const struct paxos_profile *profile)
 	return profile->flags & PAXOS_PROFILE_EXCLUSIVE ? "locks = yes" : "neither locks nor kernel";
 }
 
-unsigned int profile_list_conflicts(const struct ipc_status *status, FILE *file)
+void profile_list_conflicts(const struct ipc_status *status, FILE *file)
 {
 	const struct paxos_profile *own = status->profile, *common = profile_common_access(own);
 	uint32_t own_ms = le32toh(own->election_ms);
-	unsigned int count = 0;
 
 	for_each_profile(at, status->profile) {
 		uint32_t ms = le32toh(at->election_ms);
@@ -118,9 +117,5 @@ unsigned int profile_list_conflicts(const struct ipc_status *status, FILE *file)
 			fprintf(file, "; node %u needs gid = %s%s, as node %u has", node, common->gid,
 				common->flags & PAXOS_PROFILE_SNAPSHOTS ? " and gid-snapshots = yes" : "",
 				le16toh(common->node));
-		else
-			continue;
-		count++;
 	}
-	return count;
 }

@@ -14,7 +14,7 @@ bool profile_is_tie_breaker(const struct paxos_profile *profile);
 const char *profile_gid(const struct paxos_profile *profile);
 /* A server whose gid and gid-snapshots at least half of the servers share; NULL if there is none. */
 const struct paxos_profile *profile_common_access(const struct paxos_profile *list);
-/* Writes the settings that conflict, in parts that begin with "; ".  Returns their number. */
-unsigned int profile_list_conflicts(const struct ipc_status *status, FILE *file);
+/* Writes the settings that conflict, in parts that begin with "; ". */
+void profile_list_conflicts(const struct ipc_status *status, FILE *file);
 
 #endif
