@@ -85,7 +85,7 @@ running_clone() {
 		on 4 up "$(conf 4)" && join 4 --force && settled 4 1 3 4
 }
 
-moved_journal() { on 2 resize "$(conf 2)" /tmp/host2/moved && unchanged create 2 --gid app; }
+moved_journal() { on 2 resize "$(conf 2)" /tmp/host2/moved && unchanged create 2; }
 lost_key() { wipe 1 && refuses 2 "copy its key from there" create 1 && [ ! -e "$(key_of 1)" ]; }
 
 begin "inheritance"
