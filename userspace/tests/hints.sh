@@ -19,6 +19,10 @@ no_hint() { # typed...
 	refuses 1 'unknown command' "$tool" "$@" && ! "$tool" "$@" 2>&1 | grep -F 'did you mean'
 }
 
+manual_steps() {
+	"$tool" --help | sed -n '/^Manual steps/,/^$/p' | grep -cE '^  (init|config|salvage|member|key) '
+}
+
 keys_differ() {
 	local one two
 	one=$("$tool" genkey) && two=$("$tool" genkey) && [ "$one" != "$two" ] &&
@@ -74,8 +78,7 @@ ok "nor do second words" no_hint member kick kv 2
 ok "a first word alone: the second ones are named" \
 	refuses 1 "needs a subcommand: list, add, promote, remove, replace" "$tool" member
 ok "help ignores an argument of the command" refuses 0 'Usage: paxosctl status' "$tool" help status kv
-ok "the help lists the manual steps apart" is 9 eval \
-	'"$tool" --help | sed -n "/^Manual steps/,/^$/p" | grep -cE "^  (init|config|salvage|member|key) "'
+ok "the help lists the manual steps apart" is 9 manual_steps
 ok "a mistyped option" refuses 1 'did you mean --json?' "$tool" status --jsno
 ok "a mistyped option of one command" \
 	refuses 1 'did you mean --device?' "$tool" group add kv --devise=/dev/vdb
