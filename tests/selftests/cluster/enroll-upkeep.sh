@@ -156,6 +156,57 @@ ok "a host that replaces its disk resumes its rotation" disk_lost_during_rotatio
 ok "a member that has missed the end of a rotation follows" member_misses_rotation
 ok "hosts restart from files that list only former members" only_departed_members
 
+is_unfinished() { # host procedure text
+	comes_true 10 refuses 4 "$3" on "$1" status kv --strict &&
+		comes_true 10 on "$1" status kv --check &&
+		on "$1" stats --prometheus | grep "^paxos_unfinished.*\"$2\"} 1"
+}
+
+is_finished() { # host
+	comes_true 10 on "$1" status kv --strict &&
+		lacks '^paxos_unfinished.* 1$' on "$1" stats --prometheus
+}
+
+follow() { # host pattern: runs the command of the matching advice
+	local words
+	read -ra words < <(on "$1" status kv | sed -n "s/^do: $2.*: paxosctl //p") &&
+		on "$1" "${words[@]}"
+}
+
+interrupted_join() {
+	wipe 5 && new_group && rebuild 4 && killed_at catch-up join 4 10.1.0.1 &&
+		is_unfinished 1 join "node 4 has not finished joining" &&
+		is_unfinished 4 join "node 4 has not finished joining" &&
+		follow 4 "this node has not finished" && settled 4 1 4 && is_finished 1
+}
+
+abandoned_join() {
+	rebuild 5 && killed_at catch-up join 5 10.1.0.1 && wipe 5 &&
+		is_unfinished 1 join "node 5 has not finished joining"
+}
+
+stuck_rotation() {
+	local i
+	new_key && rotate 1 -t 0.1 && is_unfinished 2 key-rotation "node 1 has not finished a key" &&
+		refuses 0 "waits for node 2" on 1 status kv || return
+	for i in 2 3 4; do
+		on $i -t 0.1 key rotate "$(conf $i)" /dev/stdin <"$(key_of 1).rotating" || return
+	done
+	is_unfinished 2 key-rotation "node 2 has not finished a key" && on 1 wait kv safe-to-stop &&
+		comes_true 10 follow 1 "the key rotation waits for learner 5" && rotated 1 2 3 4 &&
+		is_finished 1
+}
+
+deliberate_learner() {
+	rebuild 5 && join 5 10.1.0.1 --learner && is_finished 1 && is_finished 5 && wipe 4
+}
+
+begin "unfinished procedures"
+ok "an interrupted join is reported, and the advice finishes it" interrupted_join
+ok "so is a join whose host is gone" abandoned_join
+ok "a rotation that waits for that host is reported, and the advice finishes it" stuck_rotation
+ok "a deliberate learner is not reported" deliberate_learner
+
 copy_disk() { dd if="$1" of="$2" bs=1M conv=fsync; } # from to
 
 # Host 4 gets a copy of host 1's disk, and first also of its file.

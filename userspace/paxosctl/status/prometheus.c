@@ -282,6 +282,7 @@ static void print_degraded(const struct metric *metric, const struct observed *g
 static void print_unfinished(const struct metric *metric, const struct observed *group)
 {
 	labelled(metric, group, "procedure", "key-rotation", !!unfinished_rotation(&group->status));
+	labelled(metric, group, "procedure", "join", !!unfinished_join(&group->status));
 }
 
 static void print_peer_can_vote(const struct metric *metric, const struct observed *group)

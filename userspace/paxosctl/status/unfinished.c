@@ -6,6 +6,7 @@
 #include "../cli/node.h"
 #include "../group/keyrotate.h"
 #include "../group/keys.h"
+#include "../group/profile.h"
 #include "../group/restart.h"
 #include "unfinished.h"
 #include "why.h"
@@ -22,8 +23,28 @@ uint16_t unfinished_rotation(const struct ipc_status *status)
 	return 0;
 }
 
+static bool is_joining(const struct ipc_status *status, uint16_t node)
+{
+	const struct paxos_profile *profile = profile_of(status->profile, node);
+
+	return profile && profile->flags & PAXOS_PROFILE_JOINING &&
+	       status->state != PAXOS_STATE_REMOVED;
+}
+
+uint16_t unfinished_join(const struct ipc_status *status)
+{
+	if (!status->voter && is_joining(status, status->node))
+		return status->node;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->member && !at->voter && is_joining(status, at->node))
+			return at->node;
+	return 0;
+}
+
 void unfinished_list(const struct ipc_status *status, FILE *file)
 {
+	if (unfinished_join(status))
+		fprintf(file, "; node %u has not finished joining", unfinished_join(status));
 	if (unfinished_rotation(status))
 		fprintf(file, "; node %u has not finished a key rotation",
 			unfinished_rotation(status));
@@ -76,8 +97,24 @@ static void advise_rotation(json_t *list, const struct ipc_status *status, uint1
 		say(list, "this node has two keys: finish the rotation as under \"Manual procedures\" in paxosctl(8)");
 }
 
+static void advise_join(json_t *list, const struct ipc_status *status, uint16_t node)
+{
+	if (node == status->node)
+		say(list, "this node has not finished joining; unless that command still runs, repeat it: paxosctl join %s",
+		    FILE_ARGUMENT(status));
+	else
+		say(list, "node %u has not finished joining; unless that command still runs, repeat it on that host: paxosctl join %s",
+		    node, status->group);
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->node == node && is_absent(status, at))
+			say(list, "only if that host is permanently gone: paxosctl member remove %s %u",
+			    status->group, node);
+}
+
 void unfinished_advise(json_t *list, const struct ipc_status *status)
 {
+	if (unfinished_join(status))
+		advise_join(list, status, unfinished_join(status));
 	if (unfinished_rotation(status))
 		advise_rotation(list, status, unfinished_rotation(status));
 }

@@ -9,6 +9,8 @@
 
 /* A member that accepts two keys, preferably this node; 0: none is known. */
 uint16_t unfinished_rotation(const struct ipc_status *status);
+/* A node that join has yet to promote, preferably this node; 0: none is known. */
+uint16_t unfinished_join(const struct ipc_status *status);
 
 /* Writes each finding as a part that begins with "; ". */
 void unfinished_list(const struct ipc_status *status, FILE *file);

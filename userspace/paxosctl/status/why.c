@@ -528,6 +528,8 @@ static bool say_admission(json_t *list, const struct ipc_status *status, unsigne
 	default:
 		return false;
 	}
+	if (unfinished_join(status) == status->node)
+		return true;
 	if (status->state == PAXOS_STATE_JOINING)
 		say(list, "on a member: paxosctl member add %s %u %s", group, status->node,
 		    own_address(status, address));

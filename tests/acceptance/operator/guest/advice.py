@@ -242,6 +242,7 @@ PASSIVE = re.compile("|".join((
     r"keep \S+, which may hold the only copy",
     r"see dmesg and repair \S+, but keep its contents",
     r"if the device has to be attached or mounted again",
+    r"only if that host is permanently gone",
     r"(if )?the key rotation (waits|does not finish)",
     r"(this node|node \d+) has (two keys|not finished joining)",
     r"bring back or replace the missing server",
