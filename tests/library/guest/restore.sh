@@ -44,4 +44,6 @@ replaces_the_group() {
 begin_group "a mistaken write"
 check "learn finds its slot by the time" finds_the_slot
 check "a later snapshot is ignored while the node has the whole log" ignores_the_snapshot
+check "create --force says that the old log continues" \
+	refuses 0 "keeps its log" create 1 "${kind[@]}" --force
 check "a new group on the same hosts lacks the mistake" replaces_the_group
