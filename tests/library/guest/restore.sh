@@ -15,7 +15,7 @@ finds_the_slot() {
 		px 1 learn kv --since "$since" --count 1 | tee -a /tmp/notes >/tmp/found &&
 		grep '^[0-9]*  [-0-9]* [0-9:]* +0000  node 1  SET a bad' /tmp/found &&
 		px 1 learn kv --decode | grep -c '(part 1 of 2) SET long 0' &&
-		px 1 learn kv --decode -j | grep -F '"values":[{"value":"SET a good"}]'
+		px 1 learn kv --decode -j | grep -F '"values":[{"value":"SET a good\r\n"}]'
 }
 
 ignores_the_snapshot() {
