@@ -97,7 +97,7 @@ tier_protocol() { in_guest stock full 1500 "$protocol_parts" --virtual-time; }
 tier_storage() { in_guest stock full 1500 "$storage_parts" --virtual-time; }
 tier_timing() { in_guest stock full 1500 "delay priority memory $timing_parts" --virtual-time; }
 tier_guards() { in_guest stock full 1500 "$guard_parts" --virtual-time; }
-tier_enroll() { in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire" --virtual-time; }
+tier_enroll() { in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" --virtual-time; }
 tier_inherit() { in_guest stock full 900 enroll-inherit --virtual-time; }
 tier_recovery() { in_guest stock full 1500 "$recovery_parts" --virtual-time; }
 

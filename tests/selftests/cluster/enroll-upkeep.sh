@@ -269,7 +269,7 @@ recover_with_old_key() {
 }
 
 tie_breaker_recovers() {
-	stop_node 2 && stop_node 3 && sed -i '1a leader = never\nretain = 10' "$(conf 3)" &&
+	stop_node 2 && sed -i '1a leader = never\nretain = 10' "$(conf 3)" &&
 		refuses 0 "retain = 10" run_on 3 recover --force && lacks retain cat "$(conf 3)"
 }
 

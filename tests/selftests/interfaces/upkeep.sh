@@ -293,7 +293,8 @@ prepare_loss() {
 }
 
 stopped_node_asks() {
-	stop_node 3 && refuses 2 'still has a majority' with_conf 3 recover --force
+	stop_node 3 && refuses 2 'still has a majority' with_conf 3 recover --force &&
+		with_conf 3 up
 }
 
 # The survivor is the tie-breaker.

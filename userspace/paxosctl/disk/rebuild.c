@@ -20,6 +20,7 @@ struct writer {
 	struct merge_sink sink;		/* must be first */
 	struct merge *merge;
 	const char *path;
+	bool preview;			/* nothing is written */
 	int fd;
 	struct paxos_super super;
 	struct paxos_ring ring;
@@ -58,7 +59,8 @@ static int write_batch(struct writer *writer)
 {
 	u32 length = paxos_batch_encode(&writer->batch, &writer->ring, &writer->hard_state,
 					writer->offset, writer->crc, writer->encoded, &writer->crc);
-	int error = write_at(writer->fd, writer->encoded, length, writer->offset);
+	int error = writer->preview ? 0 :
+		    write_at(writer->fd, writer->encoded, length, writer->offset);
 
 	writer->offset += length;
 	start_batch(writer, writer->batch.sequence + 1);
@@ -143,11 +145,21 @@ static uint64_t new_ring_size(const struct merge *merge, uint64_t device_size)
 	return port_min(2 * sum, layout_ring_size(device_size));
 }
 
+static int format_ring(struct writer *writer, const struct layout *layout)
+{
+	struct progress progress;
+	int error;
+
+	progress_start(&progress, "formatting", layout->ring_size);
+	error = stamp_ring(writer->fd, layout, &progress);
+	progress_end(&progress);
+	return error;
+}
+
 static int write_disk(struct writer *writer, uint64_t size)
 {
 	struct merge *merge = writer->merge;
 	struct layout layout = { .device_size = size, .ring_size = new_ring_size(merge, size) };
-	struct progress progress;
 	int code, error;
 
 	build_super(&writer->super, merge, &layout);
@@ -156,9 +168,7 @@ static int write_disk(struct writer *writer, uint64_t size)
 		return too_small(writer);
 	memcpy(layout.disk, writer->super.disk, sizeof(layout.disk));
 	device_try_direct_io(writer->fd);
-	progress_start(&progress, "formatting", layout.ring_size);
-	error = stamp_ring(writer->fd, &layout, &progress);
-	progress_end(&progress);
+	error = writer->preview ? 0 : format_ring(writer, &layout);
 	if (error)
 		return write_failed(writer, error);
 
@@ -172,7 +182,7 @@ static int write_disk(struct writer *writer, uint64_t size)
 	code = merge_run(merge, &writer->sink) ?:
 	       append(writer, PAXOS_RECORD_CHOSEN, merge->last, 0, (struct paxos_entry) { 0 }) ?:
 	       write_batch(writer);
-	if (code)
+	if (code || writer->preview)
 		return code;
 	error = fsync(writer->fd) ? -errno :
 		super_replace(writer->fd, &writer->super, 0, &writer->super, size);
@@ -195,6 +205,10 @@ static int write_file(struct writer *writer)
 		code = fail(EXIT_REFUSED, "%s already exists: give the name of a new file",
 			    file.path);
 	code = code ?: backing_allocate(&file, ring_size) ?: write_disk(writer, file.size);
+	if (writer->preview) {
+		backing_finish(&file, EXIT_REFUSED);	/* discards the file */
+		return code;
+	}
 	if (!code)
 		durability_warn(file.path, file.fd);
 	return backing_finish(&file, code);
@@ -216,7 +230,7 @@ static int write_block_device(struct writer *writer)
 	return code;
 }
 
-int rebuild_disk(struct merge *merge, const char *path)
+int rebuild_disk(struct merge *merge, const char *path, bool preview)
 {
 	struct writer *writer = must(calloc(1, sizeof(*writer)));
 	int code;
@@ -224,6 +238,7 @@ int rebuild_disk(struct merge *merge, const char *path)
 	writer->sink = (struct merge_sink) { put_table, put_entry };
 	writer->merge = merge;
 	writer->path = path;
+	writer->preview = preview;
 	writer->encoded = image_buffer(PAXOS_LARGE_BATCH_MAX);
 	if (backing_is_file(path) || (access(path, F_OK) && errno == ENOENT))
 		code = write_file(writer);

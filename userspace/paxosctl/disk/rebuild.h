@@ -6,8 +6,9 @@
 
 /*
  * Writes the merged log to @path, a blank block device or a new file, as the only member of a new
- * cluster.  merge_run() must have succeeded.  Returns an exit status.
+ * cluster.  merge_run() must have succeeded.  A @preview makes the same checks, but writes
+ * nothing.  Returns an exit status.
  */
-int rebuild_disk(struct merge *merge, const char *path);
+int rebuild_disk(struct merge *merge, const char *path, bool preview);
 
 #endif

@@ -9,19 +9,24 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <poll.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "../cli/node.h"
 #include "../cli/text.h"
-#include "../enroll/roster.h"
+#include "../enroll/host.h"
+#include "../enroll/overhear.h"
+#include "../group/groups.h"
 #include "../group/keyfile.h"
 #include "../group/member.h"
+#include "../group/resolve.h"
 #include "../inspect/inspect.h"
 #include "../procedure/edit.h"
 #include "../procedure/node.h"
 #include "../procedure/step.h"
+#include "../procedure/unit.h"
 #include "layout.h"
 #include "procedures.h"
 #include "salvage.h"
@@ -39,7 +44,9 @@ struct recovery {
 	struct ipc_status status;
 	bool running;
 	struct conf_peer own;		/* this host's section; no node: it has none */
+	union address listen;
 	struct roster roster;		/* its seeds are the hosts that this one knows of */
+	bool answered[ROSTER_SEEDS_MAX];	/* by seed, with either key */
 	bool has_company;		/* another survivor has answered */
 };
 
@@ -112,6 +119,28 @@ static bool adds_to(const struct survey *disk, const struct paxos_super *super)
 	       (next && next->chosen && next->copy.sequence);
 }
 
+static int refuse_other_source(const struct recovery *recovery, const char *source)
+{
+	char name[SHELL_TEXT_MAX], path[SHELL_TEXT_MAX], *sources = NULL;
+	const char *group = text_shell(recovery->args->word[0], name);
+	const struct conf *conf = &recovery->conf;
+	size_t size;
+	FILE *list = must(open_memstream(&sources, &size));
+
+	for (unsigned int i = 0; i < recovery->request.sources; i++)
+		fprintf(list, " %s", text_shell(recovery->request.source[i], path));
+	fclose(list);
+	if (device_same(recovery->path, conf->device))
+		fail(EXIT_REFUSED, "%s is already recovered, and may lack values that %s has, so keep both. To continue, and lose those values, run: paxosctl recover %s. To start over, and lose the values written since the recovery, run: paxosctl down %s; then set device in %s to a blank device or a new file, and run, with any other old disks added: paxosctl recover %s%s",
+		     recovery->path, source, group, conf->group, conf->path, group, sources);
+	else
+		fail(EXIT_REFUSED, "%s is already recovered, and may lack values that %s has, so keep both. To continue, and lose those values, run: paxosctl recover %s --to %s. To start over, and lose only what the named disks lack, run: paxosctl recover %s%s --to BLANK",
+		     recovery->path, source, group, text_shell(recovery->path, path), group,
+		     sources);
+	free(sources);
+	return EXIT_REFUSED;
+}
+
 /* A run with a newer backup or a further disk is no repetition, and must not report success. */
 static int check_same_sources(const struct recovery *recovery)
 {
@@ -124,11 +153,7 @@ static int check_same_sources(const struct recovery *recovery)
 
 		code = survey_peek(&disk, request->source[i]);
 		if (!code && adds_to(&disk, super))
-			code = fail(EXIT_REFUSED, "%s is already recovered, and may lack values that %s has, so keep both. To continue without those, name no disk. To recover again, without the values written since, %s a blank device or a new file, and name every old disk",
-				    recovery->path, request->source[i],
-				    device_same(recovery->path, recovery->conf.device) ?
-				    "stop the node, omit --to, set device in its file to" :
-				    "give --to");
+			code = refuse_other_source(recovery, request->source[i]);
 		survey_close(&disk);
 	}
 	if (!code && request->sources &&
@@ -136,6 +161,23 @@ static int check_same_sources(const struct recovery *recovery)
 		warning("%s is already recovered, so the disks are not merged again",
 			recovery->path);
 	return code;
+}
+
+/* A merge keeps the journal's later values, which is not what the restore of a backup means. */
+static int refuse_overwrite(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	int code = examine(&recovery->seen, recovery->request.source[0]);
+
+	if (code)
+		return code;
+	if (recovery->has_own && recovery->seen.backup_of)
+		return fail(EXIT_USAGE,
+			    "%s holds a journal, which is never overwritten. To go back to the backup, and lose all later values, stop the group on every host, set device in %s to a blank device or a new file, and repeat this command. To keep the later values, and only fill gaps from the backup, add --to BLANK",
+			    conf->device, conf->path);
+	return args_fail(recovery->args,
+			 "%s holds a journal, which is never overwritten: add --to BLANK for the result",
+			 conf->device);
 }
 
 /* The node's own disk comes first, so that the node keeps its id. */
@@ -152,9 +194,7 @@ static int choose_sources(struct recovery *recovery)
 			    "%s holds no journal of this group: name a surviving disk or a backup",
 			    conf->device);
 	if (labeled && request->sources && !request->target)
-		return args_fail(recovery->args,
-				 "%s holds a journal, which is never overwritten: add --to BLANK for the result",
-				 conf->device);
+		return refuse_overwrite(recovery);
 	if (!recovery->has_own) {
 		request->target = recovery->path;
 		return EXIT_DONE;
@@ -176,19 +216,23 @@ static bool has_majority(const struct ipc_status *status)
 	       (status->leader && status->leader != status->node);
 }
 
-/* A member whose datagrams have a key that this node lacks is alive, and may have a majority. */
+/*
+ * A node of this cluster with a key that this node lacks is alive, and may have a majority.  It may
+ * have joined after this disk was last written.
+ */
 static int check_keys(const struct ipc_status *status, uint64_t listened_ms)
 {
 	const struct ipc_stray *stray = &status->stray[PAXOS_STRAY_NO_KEY - 1];
+	char address[ADDRESS_TEXT_MAX];
 
 	if (!stray->count || stray->ago_ms >= listened_ms)
 		return EXIT_DONE;
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		if (at->member && !peer_is_up(at) && address_equal(&at->address, &stray->address))
-			return fail(EXIT_REFUSED,
-				    "node %u is running with another key, so group %s may still have a majority: give both hosts the current key, or stop that node if it has no quorum either",
-				    at->node, status->group);
-	return EXIT_DONE;
+		if (at->node == stray->node && peer_is_up(at))
+			return EXIT_DONE;
+	return fail(EXIT_REFUSED,
+		    "node %u is running with another key at %s, so group %s may still have a majority: give both hosts the current key, or stop that node if it has no quorum either",
+		    stray->node, address_print(&stray->address, address), status->group);
 }
 
 static int check_lost(struct recovery *recovery)
@@ -252,6 +296,8 @@ static int check_no_rival(struct recovery *recovery, const uint8_t *own)
 			break;
 		roster_set_key(roster, key);
 		code = roster_fetch(roster, NULL);
+		for (unsigned int seed = 0; seed < roster->seeds; seed++)
+			recovery->answered[seed] |= roster->answered[seed];
 		if (code || !roster_says(roster, PAXOS_JOIN_ABLE) ||
 		    (own && !memcmp(own, roster->answer.cluster, 16)))
 			continue;
@@ -265,6 +311,34 @@ static int check_no_rival(struct recovery *recovery, const uint8_t *own)
 	}
 	explicit_bzero(key, sizeof(key));
 	explicit_bzero(roster->secret, sizeof(roster->secret));
+	return code;
+}
+
+/*
+ * For a host that cannot run a node.  Its file and its key may be as old as its backup, but the
+ * members still send to it.  A sender is harmless only if it answers that it has no quorum.
+ */
+static int check_senders(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	struct roster *roster = &recovery->roster;
+	struct overhearing overhearing;
+	char address[ADDRESS_TEXT_MAX];
+	int code;
+
+	overhear_begin(&overhearing, &recovery->listen);
+	overhearing.end_us = port_max(overhearing.end_us,
+				      now_us() + conf_election_ms(conf) * UINT64_C(1000));
+	overhear_collect(&overhearing, roster);
+	overhear_end(&overhearing);
+	code = check_no_rival(recovery, NULL);
+	for (unsigned int i = 0; !code && i < roster->seeds; i++)
+		if (overhearing.heard[i] && !recovery->answered[i])
+			code = fail(EXIT_REFUSED, "the node at %s still sends to this host, so group %s may have a majority, perhaps with a newer key: run paxosctl status there. If it has a quorum, copy its key and run paxosctl join here; otherwise stop that node",
+				    address_print(&roster->seed[i], address), conf->group);
+	if (!code)
+		warning("no host in %s reports a majority, but this host has no node that knows the current members: make sure that group %s does not run elsewhere",
+			conf->path, conf->group);
 	return code;
 }
 
@@ -282,11 +356,8 @@ static int check_group(struct recovery *recovery)
 	if (code)
 		return code;
 	find_hosts(recovery);
-	code = check_no_rival(recovery, NULL);
-	if (!code && !can_start && !recovery->running)
-		warning("no host in %s reports a majority, but this host has no node that knows the current members: make sure that group %s does not run elsewhere",
-			conf->path, conf->group);
-	return code;
+	return can_start || recovery->running ? check_no_rival(recovery, NULL) :
+						check_senders(recovery);
 }
 
 static void warn_of_applications(const struct conf *conf)
@@ -297,17 +368,44 @@ static void warn_of_applications(const struct conf *conf)
 		warning("the application's files may have values that the recovered log lacks: first copy them on every host");
 }
 
+/* What the steps after the salvage need. */
+static int check_host(const struct conf *conf)
+{
+	struct ipc_group_add add = conf->add;
+	char path[PATH_MAX];
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	if (!ipc)
+		return code;
+	if (!realpath(conf->path, path) || access(dirname(path), W_OK))
+		return fail(EXIT_REFUSED, "cannot rewrite %s: %s", conf->path, strerror(errno));
+	code = group_read_keys(&add) ?: group_check_module(ipc, &add);
+	group_wipe_keys(&add);
+	return code;
+}
+
+/* Makes every check.  After a refusal, a node that was started only to listen is stopped again. */
+static int rehearse(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	bool was_running = recovery->running;
+	int code = choose_sources(recovery) ?: check_host(conf) ?: check_group(recovery);
+
+	if (!code && !recovery->request.force)
+		warn_of_applications(conf);
+	recovery->request.preview = true;
+	code = code ?: salvage_disks(recovery->args, recovery->request);
+	if (code && recovery->running && !was_running && !node_stop(conf))
+		unit_stop(conf);
+	return code;
+}
+
 static int salvage(struct recovery *recovery)
 {
 	struct salvage_request *request = &recovery->request;
-	int code = choose_sources(recovery) ?: check_group(recovery);
+	int code = rehearse(recovery);
 
-	if (code)
-		return code;
-	if (!recovery->request.force)
-		warn_of_applications(&recovery->conf);
-	request->preview = true;
-	code = salvage_disks(recovery->args, *request);
 	if (!code && recovery->running)
 		code = node_stop(&recovery->conf);
 	if (code)
@@ -357,6 +455,7 @@ static int find_own(struct recovery *recovery)
 	conf = recovery->conf;
 	code = conf_place(&conf, local);
 	recovery->own = conf.own;
+	recovery->listen = conf.add.listen;
 	if (code || recovery->running)
 		return code;
 	if (!conf.add.listen.family)
@@ -369,7 +468,7 @@ static int configure(struct recovery *recovery)
 {
 	const struct paxos_super *super = recovery->seen.super;
 	struct conf *conf = &recovery->conf;
-	char cluster[UUID_TEXT_MAX], node[8];
+	char cluster[UUID_TEXT_MAX], node[8], listen[ADDRESS_TEXT_MAX];
 	struct edit edit = { .alone = le16_to_cpu(super->node) };
 	bool moved = !device_same(recovery->path, conf->device);
 
@@ -382,6 +481,9 @@ static int configure(struct recovery *recovery)
 	edit.value[SETTING(cluster)] = text_uuid(super->cluster, cluster);
 	edit.value[SETTING(device)] = moved ? recovery->path : NULL;
 	edit.value[SETTING(node)] = conf->add.node ? node : NULL;
+	/* Without the other peers, nothing would show that its name does not mean loopback. */
+	if (recovery->own.is_self)
+		edit.value[SETTING(listen)] = address_print(&recovery->listen, listen);
 	edit.value[SETTING(never_lead)] = "";
 	edit.value[SETTING(role)] = "";
 	/* A tie-breaker needed no slots for an application, and hosts that join copy its retain. */
@@ -393,28 +495,45 @@ static int configure(struct recovery *recovery)
 	return edit_apply(conf->path, &edit) ?: conf_read(recovery->args->word[0], conf);
 }
 
-static bool is_at(const struct paxos_endpoint *endpoint, const union address *address)
+static union address address_of(const struct paxos_endpoint *endpoint)
 {
-	if (endpoint->port != ntohs(address->v4.sin_port))
-		return false;
-	if (address->family == AF_INET6)
-		return endpoint->family == 6 &&
-		       !memcmp(endpoint->address, &address->v6.sin6_addr, 16);
-	return endpoint->family == 4 && !memcmp(endpoint->address, &address->v4.sin_addr, 4);
+	union address address = { .v6 = { 0 } };
+
+	address.family = endpoint->family == 6 ? AF_INET6 : AF_INET;
+	address.v4.sin_port = htons(endpoint->port);
+	if (endpoint->family == 6)
+		memcpy(&address.v6.sin6_addr, endpoint->address, sizeof(address.v6.sin6_addr));
+	else
+		memcpy(&address.v4.sin_addr, endpoint->address, sizeof(address.v4.sin_addr));
+	return address;
 }
 
 /* The log may have the address of the host that the disk or the backup came from. */
 static int record_address(const struct recovery *recovery)
 {
-	const struct paxos_endpoint *recorded = &recovery->seen.endpoint;
-	const union address *address = &recovery->own.address;
+	const union address recorded = address_of(&recovery->seen.endpoint);
+	struct conf_peer own = recovery->own;
+	const union address *address = &own.address;
+	const char *group = recovery->conf.group;
 	char text[ADDRESS_TEXT_MAX];
 
-	if (!recorded->family || !address->family || is_at(recorded, address) ||
+	if (!recovery->seen.endpoint.family)
+		return EXIT_DONE;
+	if (own.host[0])
+		resolve_for(&own, &recovery->listen);
+	if (own.is_self) {
+		own.address = address_is_local(&recorded) ? recorded :
+							    host_route_to(&recorded, own.port);
+		own.address.v4.sin_port = htons(own.port);
+	}
+	if (!address->family && !address_is_local(&recorded))
+		warning("the log has %s as this node's address; if other hosts cannot reach it there, run: paxosctl member move %s %u ADDRESS",
+			address_print(&recorded, text), group, recovery->status.node);
+	if (!address->family || address_equal(&recorded, address) ||
 	    (address->family == AF_INET6 && address->v6.sin6_scope_id))
 		return EXIT_DONE;
 	step("record", "recording %s as this node's address", address_print(address, text));
-	return member_ensure_address(recovery->conf.group, recovery->status.node, address);
+	return member_ensure_address(group, recovery->status.node, address);
 }
 
 static int report(const struct recovery *recovery)
@@ -437,7 +556,7 @@ static int report(const struct recovery *recovery)
 			printf("do: start the application and check its data; keep any snapshot beyond slot %"
 			       PRIu64 ", because the log may lack its values\n", identical);
 		}
-		puts("do: rotate the key if a host was lost, and let the other hosts join as new nodes");
+		puts("do: let any other survivors join as new nodes, then rotate the key, and then add new hosts");
 	}
 	return step_finish(result, "group %s: node %u is the only voter of cluster %s, whose log equals the old one through slot %"
 			   PRIu64, conf->group, recovery->status.node, cluster, identical);
@@ -463,7 +582,7 @@ static int recover(struct recovery *recovery)
 	/* Survivors that run this command at the same time all pass the first check. */
 	if (!code && recovery->has_company)
 		code = check_no_rival(recovery, recovery->status.cluster);
-	return code ?: report(recovery);
+	return code ?: unit_enable(conf) ?: report(recovery);
 }
 
 static int recover_run(const struct args *args)

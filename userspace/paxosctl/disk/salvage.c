@@ -332,7 +332,7 @@ static int write_target(struct inspection *seen, struct merge *merge,
 	int code;
 
 	seen->image.path = request->target;
-	code = rebuild_disk(merge, request->target) ?: read_back(seen);
+	code = rebuild_disk(merge, request->target, false) ?: read_back(seen);
 	if (!code && (seen->outcome != OUTCOME_OK || seen->delivered != merge->last))
 		code = fail(EXIT_UNHEALTHY, "%s does not hold the log that was written: do not use it",
 			    request->target);
@@ -357,8 +357,9 @@ static int salvage_to_target(struct inspection *seen, const struct salvage_reque
 	}
 	code = code ?: merge_check_disks(&merge) ?: merge_run(&merge, NULL) ?:
 	       check_plan(&merge, request);
-	if (!code && !request->preview)
-		code = write_target(seen, &merge, request);
+	if (!code)
+		code = request->preview ? rebuild_disk(&merge, request->target, true) :
+					  write_target(seen, &merge, request);
 	while (merge.disks)
 		survey_close(&merge.disk[--merge.disks]);
 	free(merge.missing);

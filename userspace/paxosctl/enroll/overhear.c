@@ -20,8 +20,9 @@ void overhear_begin(struct overhearing *overhearing, const union address *listen
 {
 	int fd = socket(listen->family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0), on = 1;
 
-	overhearing->fd = fd;
-	overhearing->end_us = now_us() + ROSTER_SILENCE_MS * 1000ull;
+	*overhearing = (struct overhearing) {
+		.fd = fd, .end_us = now_us() + ROSTER_SILENCE_MS * 1000ull,
+	};
 	if (fd >= 0 && listen->family == AF_INET6)
 		setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on));
 	if (fd >= 0 && bind(fd, (const void *)listen, address_size(listen)))
@@ -29,30 +30,34 @@ void overhear_begin(struct overhearing *overhearing, const union address *listen
 }
 
 /* Returns false if no datagram is queued. */
-static bool receive(int fd, struct roster *roster)
+static bool receive(struct overhearing *overhearing, struct roster *roster)
 {
 	union address source = { .v6 = { 0 } };
 	socklen_t size = sizeof(source);
 	uint32_t magic = 0;
 
-	if (recvfrom(fd, &magic, sizeof(magic), 0, (void *)&source, &size) < 0)
+	if (recvfrom(overhearing->fd, &magic, sizeof(magic), 0, (void *)&source, &size) < 0)
 		return false;
-	if (le32toh(magic) == PAXOS_MAGIC_V2)
-		roster_add_seed(roster, &source);
+	/* A group without a key sends its HELLOs in format 1. */
+	if (le32toh(magic) != PAXOS_MAGIC_V1 && le32toh(magic) != PAXOS_MAGIC_V2)
+		return true;
+	roster_add_seed(roster, &source);
+	for (unsigned int i = 0; i < roster->seeds; i++)
+		overhearing->heard[i] |= address_equal(&roster->seed[i], &source);
 	return true;
 }
 
-void overhear_collect(const struct overhearing *overhearing, struct roster *roster)
+void overhear_collect(struct overhearing *overhearing, struct roster *roster)
 {
 	struct pollfd ready = { overhearing->fd, POLLIN, 0 };
 
 	if (ready.fd < 0)
 		return;
 	while (now_us() < overhearing->end_us)
-		if (!receive(ready.fd, roster))
+		if (!receive(overhearing, roster))
 			poll(&ready, 1, POLL_MS);
 	for (int i = 0; i < QUEUED_MAX; i++)
-		if (!receive(ready.fd, roster))
+		if (!receive(overhearing, roster))
 			break;
 }
 

@@ -170,6 +170,10 @@ void conf_identify(struct conf *conf)
 {
 	conf->node = 0;
 	resolve_names(conf);
+	/* Other hosts may join a single one, unless it is explicitly confined to loopback. */
+	if (conf->peers == 1 && !strstr(conf->peer->host, "localhost") &&
+	    !address_is_loopback(&conf->add.listen))
+		resolve_reject_loopback(conf->peer);
 	find_by_address(conf);
 }
 

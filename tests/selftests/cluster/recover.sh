@@ -1,0 +1,148 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# paxosctl recover: an old group that still runs, refusals, host names and the unit.
+. ./enroll-lib.sh
+modprobe loop
+
+saved=/tmp/recover-saved
+recover() { on "$1" recover "$(conf "$1")" "${@:2}"; } # host argument...
+start() { on "$1" up "$(conf "$1")"; }
+is_stopped() { refuses 5 "no group" px "$1" status kv; }
+
+back_up() { # host
+	rm -rf $saved && mkdir $saved && px "$1" barrier kv && px "$1" backup kv $saved/log &&
+		cp -p "/tmp/host$1"/kv.* $saved
+}
+
+restore_is_refused() { # host
+	refuses 2 "still sends to this host" recover "$1" $saved/log --force &&
+		cmp $saved/kv.conf "$(conf "$1")" && is_stopped "$1"
+}
+
+older_key() {
+	local i
+	new_group && values 1 5 && back_up 3 && paxosctl genkey --output $saved/next || return
+	for i in 1 2 3; do on $i -t 0.1 key rotate "$(conf $i)" $saved/next || return; done
+	for i in 1 2 3; do comes_true 20 test ! -e "$(key_of $i).rotating" || return; done
+	stop_node 3 && cp -p $saved/kv.key "$(key_of 3)" &&
+		refuses 2 "running with another key" recover 3 --force && is_stopped 3 &&
+		cp -p "$(conf 3)" $saved/current &&
+		sed -i "s,^device.*,device = /tmp/host3/kv.img," $saved/kv.conf &&
+		cp $saved/kv.conf "$(conf 3)" && restore_is_refused 3 && [ ! -e /tmp/host3/kv.img ] &&
+		cp $saved/current "$(conf 3)" && cp $saved/next "$(key_of 3)"
+}
+
+refusals_change_nothing() {
+	local incarnation
+	incarnation=$(field 1 incarnation) && stop_node 2 && echo data >/tmp/host1/taken &&
+		refuses 1 "To go back to the backup" recover 1 $saved/log --force &&
+		refuses 2 "already exists" recover 1 $saved/log --to /tmp/host1/taken --force &&
+		refuses 5 "cannot open" recover 1 $saved/log --to /dev/mistyped --force &&
+		refuses 2 "use a blank device" recover 1 $saved/log --to "$(disk_of 2)" --force &&
+		mount --bind /tmp/host1 /tmp/host1 && mount -o remount,bind,ro /tmp/host1 || return
+	refuses 2 "cannot rewrite" recover 1 --force || incarnation=
+	umount /tmp/host1 && is "$incarnation" field 1 incarnation
+}
+
+second_recovery() {
+	recover 1 --force && comes_true 10 on 1 status kv --strict &&
+		refuses 2 "or was recovered there" recover 2 --force && is_stopped 2
+}
+
+old_group_returns() {
+	start 2 && start 3 && px 2 -t 30 propose kv old &&
+		refuses 4 "from before the recovery" on 1 status kv --check --strict &&
+		refuses 0 "systemctl disable --now paxos@kv" on 1 status kv &&
+		on 1 status kv --check && px 1 wait kv ready && px 1 propose kv new &&
+		stop_node 2 && stop_node 3 && comes_true 10 on 1 status kv --strict &&
+		lacks "do:" on 1 status kv
+}
+
+# Starts a node from a file that "config new" has written.
+shared_file() { # host arguments of config new...
+	rebuild "$1" && paxosctl config new "$(disk_of "$1")" "${@:2}" --output "$(conf "$1")" &&
+		sed -i "s/^cluster.*/cluster = $uuid/" "$(conf "$1")" && on "$1" init "$(conf "$1")"
+}
+
+no_key() {
+	shared_file 1 10.1.0.{1,2} && shared_file 2 10.1.0.{1,2} && values 1 5 && back_up 2 &&
+		stop_node 2 && blank 2 && restore_is_refused 2
+}
+
+large_device() {
+	local device size
+	stop_node 1 && truncate -s 200M $saved/large && device=$(losetup -f) &&
+		losetup "$device" $saved/large && recover 2 $saved/log --to "$device" --force &&
+		holds_values 2 && size=$(paxosctl -j inspect "$device" | grep -o '"ring":[^}]*') &&
+		stop_node 2 && losetup -d "$device" && rm $saved/large &&
+		[ "$(json_value bytes "$size")" -le $((2 * 512 * $(sectors "$(disk_of 2)"))) ]
+}
+
+begin "recover beside the old group"
+ok "a disk or a backup with an older key begins no second log" older_key
+ok "a refusal leaves the node running on its old log" refusals_change_nothing
+ok "a second survivor is refused, and its node stays stopped" second_recovery
+ok "the recovered node reports the old group, and keeps serving" old_group_returns
+begin "recover without a key"
+ok "a backup is refused while a member sends" no_key
+ok "only a part of a large device is formatted" large_device
+
+# From now on, that host's own name resolves as on Debian.
+names_of() { printf '10.1.0.%s host%s\n' 1 1 2 2 3 3 | sed "s/^10.1.0.$1 /127.0.1.1 /" >/etc/hosts; }
+
+recovers_by_name() {
+	local i
+	for i in 2 1; do
+		names_of $i && shared_file $i host1 host2 --key-file "$(key_of $i)" || return
+	done
+	values 1 5 && rebuild 2 && recover 1 --force && unchanged recover 1 --force &&
+		names_of 2 && join 2 host1 && holds_values 2
+}
+
+# The file and the backup are host 1's.
+restores_by_name() { # the host whose names apply
+	wipe 1 && rebuild 2 && rebuild 3 && names_of "$1" &&
+		sed "s,host1,host3,; s,$(disk_of 1),$(disk_of 3)," $saved/kv.conf >"$(conf 3)" &&
+		refuses 0 "recording 10.1.0.3:" recover 3 $saved/log --force &&
+		unchanged recover 3 $saved/log --force && names_of 2 && join 2 host3 && holds_values 2
+}
+
+restores_elsewhere() {
+	px 1 member move kv 1 "$(address 1)" && back_up 1 && restores_by_name 3 && restores_by_name 2
+}
+
+single_host() {
+	founders=(host1)
+	wipe 3 && wipe 2 && wipe 1 && names_of 1 && create 1 && values 1 5 && unchanged create 1 &&
+		cp -p "$(key_of 1)" "$(key_of 2)" && names_of 2 && join 2 host1 && holds_values 2 &&
+		names_of 1 && unchanged create 1
+}
+
+echo 'hosts: files' >/etc/nsswitch.conf
+begin "a host whose name resolves to 127.0.1.1"
+ok "it recovers a group, and another host joins" recovers_by_name
+ok "a backup that is restored by name gets the new host's address" restores_elsewhere
+ok "it creates a group alone, and another host joins" single_host
+rm /etc/hosts
+
+# The fake systemctl starts the node, and remembers that the unit is enabled.
+enables_unit() {
+	mkdir -p /run/systemd/system /etc/paxos $saved/bin && wipe 1 && ip link set lo up &&
+		paxosctl config new "$(disk_of 1)" 127.0.0.1:7411 --output /etc/paxos/solo.conf || return
+	cat >$saved/bin/systemctl <<-END
+		#!/bin/sh
+		case \$2 in
+		restart) paxosctl up solo ;;
+		enable) touch $saved/enabled ;;
+		is-enabled) test -e $saved/enabled ;;
+		esac
+	END
+	chmod +x $saved/bin/systemctl && PATH=$saved/bin:$PATH &&
+		paxosctl recover solo $saved/log --force && [ -e $saved/enabled ] &&
+		unchanged paxosctl recover solo $saved/log --force && paxosctl down solo
+}
+
+begin "recover with systemd"
+ok "the unit is enabled" enables_unit
+rm -rf /run/systemd/system /etc/paxos/solo.* $saved
+ok "the kernel has no complaint" no_warning
