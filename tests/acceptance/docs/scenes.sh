@@ -67,13 +67,15 @@ before() { # scene [application]
 	case $1 in
 	replace-a-dead-host) lose_disk 2 && sleep 4 ;;
 	replace-a-disk) restore_old_image ;;
-	recover-from-a-lost-majority) lose_disk 2 && lose_disk 3 ;;
+	recover-from-a-lost-majority) note_key && lose_disk 2 && lose_disk 3 ;;
 	recover-from-damaged-disks)
-		# The last step has the reader move the application's files aside.
-		damage_disks && on_each "2 3" 'stop_application && rm -rf /srv/data' ;;
+		# The guide has the reader move the application's files aside.
+		note_key && damage_disks && on_each "2 3" 'stop_application && rm -rf /srv/data' ;;
 	read-the-status) on_each "2 3" 'paxosctl down kv' && sleep 4 ;;
 	trim-the-log) fill_journals ;;
 	install-a-snapshot) trim_without_host3 && sleep 4 ;;
+	restore-a-backup-of-the-log)
+		on 1 'paxosctl backup kv kv.backup' && lose_disk 1 && lose_disk 2 && lose_disk 3 ;;
 	rotate-the-key) old_key=$(key_id) ;;
 	esac
 }
@@ -82,6 +84,10 @@ before() { # scene [application]
 settled_on() { sleep 0.6 && on "$@"; }
 
 key_id() { on 1 'paxosctl -j status kv' | grep -o '"key":"[0-9a-f]\{8\}"'; }
+
+# A key's id depends on the cluster, so after a recovery only the file shows a rotation.
+note_key() { old_key=$(</hosts/1/etc/paxos/kv.key); }
+has_new_key() { [ "$(</hosts/1/etc/paxos/kv.key)" != "$old_key" ]; }
 
 # Each host commits, is a healthy voter, matches its file, and still has a value from before.
 works() { # "host..."
@@ -150,9 +156,11 @@ after() { # scene
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;
 	replace-a-disk) works "1 2 3" && on 2 'paxosctl -j status kv | grep \"node\":4' ;;
-	recover-from-a-lost-majority) works "1 4 5" ;;
+	recover-from-a-lost-majority) works "1 4 5" && has_new_key && rm /hosts/1/node1.img ;;
+	restore-a-backup-of-the-log) works "1 2 3" && rm /hosts/1/kv.backup ;;
 	recover-from-damaged-disks)
-		works "1 2 3" && on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
+		within_20s has_new_key && works "1 2 3" &&
+			on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
 	trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
