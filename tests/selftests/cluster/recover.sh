@@ -78,11 +78,19 @@ large_device() {
 		[ "$(json_value bytes "$size")" -le $((2 * 512 * $(sectors "$(disk_of 2)"))) ]
 }
 
+# As in "Prepare another host": host 4 gets the disk of node 2, and the file of host 3.
+moved_disk() {
+	stop_node 1 && rebuild 4 && cp $saved/next "$(key_of 4)" &&
+		sed "s,/host3/,/host4/,; s,$(disk_of 3),$(disk_of 2),; s/10.1.0.2:/10.1.0.4:/; /^node/d" \
+			"$(conf 3)" >"$(conf 4)" && recover 4 --force && holds_values 4
+}
+
 begin "recover beside the old group"
 ok "a disk or a backup with an older key begins no second log" older_key
 ok "a refusal leaves the node running on its old log" refusals_change_nothing
 ok "a second survivor is refused, and its node stays stopped" second_recovery
 ok "the recovered node reports the old group, and keeps serving" old_group_returns
+ok "a disk is recovered on another host, with a third host's file" moved_disk
 begin "recover without a key"
 ok "a backup is refused while a member sends" no_key
 ok "only a part of a large device is formatted" large_device
