@@ -241,7 +241,8 @@ newer_backup() {
 		px 1 backup kv /tmp/host1/late.img || return
 	for i in 1 2 3; do stop_node $i || return; done
 	blank 1 && run_on 1 recover /tmp/host1/early.img --force &&
-		refuses 2 "may lack values" run_on 1 recover /tmp/host1/late.img --force &&
+		refuses 2 "paxosctl recover $(conf 1) /tmp/host1/late.img" \
+			run_on 1 recover /tmp/host1/late.img --force &&
 		unchanged run_on 1 recover --force && stop_node 1 &&
 		sed -i "s,^device.*,device = /tmp/host1/kv.img," "$(conf 1)" &&
 		run_on 1 recover /tmp/host1/late.img --force && holds_values 1
