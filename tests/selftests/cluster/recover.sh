@@ -120,6 +120,7 @@ restores_elsewhere() {
 }
 
 single_host() {
+	# shellcheck disable=SC2034 # create reads it
 	founders=(host1)
 	wipe 3 && wipe 2 && wipe 1 && names_of 1 && create 1 && values 1 5 && unchanged create 1 &&
 		cp -p "$(key_of 1)" "$(key_of 2)" && names_of 2 && join 2 host1 && holds_values 2 &&
