@@ -95,6 +95,19 @@ begin "recover without a key"
 ok "a backup is refused while a member sends" no_key
 ok "only a part of a large device is formatted" large_device
 
+tie_breaker_gets_gid() {
+	echo recovered:x:4321: >>/etc/group &&
+		new_group --for libpaxos --gid recovered --tie-breaker 10.1.0.3 && is_well 3 &&
+		sleep 5 && wipe 1 && wipe 2 && sed -i /^recovered:/d /etc/group &&
+		refuses 2 "lacks the application's Unix group" recover 3 &&
+		echo recovered:x:4322: >>/etc/group && killed_at configure recover 3 --force &&
+		recover 3 --force && is 4322 field 3 gid && is true field 3 gid_snapshots
+}
+
+begin "recover on a tie-breaker"
+ok "it gives the application's Unix group access" tie_breaker_gets_gid
+sed -i /^recovered:/d /etc/group
+
 # From now on, that host's own name resolves as on Debian.
 names_of() { printf '10.1.0.%s host%s\n' 1 1 2 2 3 3 | sed "s/^10.1.0.$1 /127.0.1.1 /" >/etc/hosts; }
 

@@ -8,6 +8,7 @@
  * the new cluster, because its UUID is random.
  */
 #include <errno.h>
+#include <grp.h>
 #include <inttypes.h>
 #include <libgen.h>
 #include <poll.h>
@@ -21,6 +22,7 @@
 #include "../group/groups.h"
 #include "../group/keyfile.h"
 #include "../group/member.h"
+#include "../group/profile.h"
 #include "../group/resolve.h"
 #include "../inspect/inspect.h"
 #include "../procedure/edit.h"
@@ -368,6 +370,31 @@ static void warn_of_applications(const struct conf *conf)
 		warning("the application's files may have values that the recovered log lacks: first copy them on every host");
 }
 
+static bool is_tie_breaker(const struct recovery *recovery)
+{
+	return recovery->conf.add.never_lead || recovery->own.never_lead;
+}
+
+/*
+ * The server whose gid a tie-breaker takes over, or NULL.  A missing Unix group is no reason to
+ * refuse, because the application can run on the hosts that join.
+ */
+static const struct paxos_profile *find_access(const struct recovery *recovery)
+{
+	const struct paxos_profile *server;
+
+	if (!is_tie_breaker(recovery) || recovery->conf.add.shared || !recovery->seen.readable)
+		return NULL;
+	server = profile_common_access(recovery->seen.super->profile);
+	if (!server || getgrnam(server->gid))
+		return server;
+	warning("this host lacks the application's Unix group: install the application before the recovery, or else set gid = %s%s in %s afterwards, and restart the node",
+		server->gid,
+		server->flags & PAXOS_PROFILE_SNAPSHOTS ? " and gid-snapshots = yes" : "",
+		recovery->conf.path);
+	return NULL;
+}
+
 /* What the steps after the salvage need. */
 static int check_host(const struct conf *conf)
 {
@@ -392,8 +419,12 @@ static int rehearse(struct recovery *recovery)
 	bool was_running = recovery->running;
 	int code = choose_sources(recovery) ?: check_host(conf) ?: check_group(recovery);
 
-	if (!code && !recovery->request.force)
+	if (!code && !recovery->request.force) {
 		warn_of_applications(conf);
+		if (recovery->has_own && is_tie_breaker(recovery) &&
+		    !examine(&recovery->seen, conf->device))
+			find_access(recovery);
+	}
 	recovery->request.preview = true;
 	code = code ?: salvage_disks(recovery->args, recovery->request);
 	if (code && recovery->running && !was_running && !node_stop(conf))
@@ -470,6 +501,7 @@ static int configure(struct recovery *recovery)
 	struct conf *conf = &recovery->conf;
 	char cluster[UUID_TEXT_MAX], node[8], listen[ADDRESS_TEXT_MAX];
 	struct edit edit = { .alone = le16_to_cpu(super->node) };
+	const struct paxos_profile *server;
 	bool moved = !device_same(recovery->path, conf->device);
 
 	/* The file may have gained peers since it was rewritten. */
@@ -486,8 +518,12 @@ static int configure(struct recovery *recovery)
 		edit.value[SETTING(listen)] = address_print(&recovery->listen, listen);
 	edit.value[SETTING(never_lead)] = "";
 	edit.value[SETTING(role)] = "";
+	server = find_access(recovery);
+	edit.value[SETTING(gid)] = server ? server->gid : NULL;
+	if (server && server->flags & PAXOS_PROFILE_SNAPSHOTS)
+		edit.value[SETTING(gid_snapshots)] = "yes";
 	/* A tie-breaker needed no slots for an application, and hosts that join copy its retain. */
-	if (conf->add.retain && (conf->add.never_lead || recovery->own.never_lead)) {
+	if (conf->add.retain && is_tie_breaker(recovery)) {
 		warning("removing the tie-breaker's retain = %" PRIu64 ": set it again only if the servers had it too",
 			conf->add.retain);
 		edit.value[SETTING(retain)] = "";
