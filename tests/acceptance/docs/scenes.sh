@@ -159,7 +159,7 @@ after() { # scene
 	recover-from-a-lost-majority) works "1 4 5" && has_new_key && rm /hosts/1/node1.img ;;
 	restore-a-backup-of-the-log) works "1 2 3" && rm /hosts/1/kv.backup ;;
 	recover-from-damaged-disks)
-		within_20s has_new_key && works "1 2 3" &&
+		has_new_key && works "1 2 3" &&
 			on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
