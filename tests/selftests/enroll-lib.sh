@@ -24,6 +24,7 @@ rebuild() { wipe "$1" && cp -p /tmp/enroll.key "$(key_of "$1")"; } # host: also 
 
 new_group() { # create's options...
 	local i
+	for i in 2 3 4 5; do stop_node $i 2>/dev/null; done
 	wipe 1 && create 1 "$@" && cp -p "$(key_of 1)" /tmp/enroll.key || return
 	for i in 2 3; do rebuild $i && create $i "$@" || return; done
 }

@@ -26,8 +26,8 @@ is_tie_breaker() { is true field "$1" never_lead && is true field "$1" keep_copy
 
 wiped_tie_breaker() {
 	rebuild 3 && stop_node 1 && restart 2 && app_is 1234 && on 1 up "$(conf 1)" && px 1 wait kv ready &&
-		join 3 10.1.0.1 && is_tie_breaker 3 && rebuild 3 && create 3 "${setup[@]}" &&
-		is_tie_breaker 3 && unchanged create 3 "${setup[@]}"
+		join 3 10.1.0.1 && is_tie_breaker 3 && rebuild 3 && cut_off 3 && create 3 "${setup[@]}" &&
+		plug_in 3 && create 3 "${setup[@]}" && is_tie_breaker 3 && unchanged create 3 "${setup[@]}"
 }
 
 learner_stays() {
@@ -35,6 +35,13 @@ learner_stays() {
 	rebuild 4 && join 4 10.1.0.1 --learner && unchanged create 4 "${setup[@]}" && rebuild 4 &&
 		create 4 "${setup[@]}" && is false field 4 voter && px 1 status kv --strict &&
 		join 4 && is true field 4 voter && px 1 member remove kv "$(field 4 node)"
+}
+
+corrected_replacement() {
+	rebuild 4 && killed_at catch-up join 4 10.1.0.1 --replace 10.1.0.3 && is_tie_breaker 4 &&
+		killed_at catch-up join 4 --replace 10.1.0.1 && is false field 4 never_lead &&
+		is 1234 field 4 gid && refuses 0 "node 1 is running, so it stays" join 4 && settled 4 1 &&
+		px 1 member remove kv "$(field 4 node)"
 }
 
 options_override() {
@@ -93,6 +100,7 @@ ok "a group has a gid, a priority and a tie-breaker" with_roles
 ok "a wiped server gets the Unix group by name" wiped_server
 ok "a wiped tie-breaker keeps its settings, although the others have restarted" wiped_tie_breaker
 ok "create keeps a learner, and join promotes it" learner_stays
+ok "a corrected --replace changes the role, and removes no running member" corrected_replacement
 ok "options override a role, and correct an interrupted replacement" options_override
 ok "the strict check names a member whose settings conflict" conflicts
 ok "a refused join leaves the file, the disk and the node" refusal_changes_nothing

@@ -31,7 +31,7 @@ five_voters() {
 # After the rotation, the key no longer yields the cluster UUID, so no node recognizes a rival.
 listed_hosts_wiped() {
 	rebuild 1 && rebuild 2 && wipe 3 && refuses 4 "has no quorum" create 2 && wipe 1 &&
-		refuses 2 "is not listed" create 1 && [ ! -e "$(conf 1)" ] && [ ! -e "$(conf 2)" ]
+		refuses 2 "may exist" create 1 && [ ! -e "$(conf 1)" ] && [ ! -e "$(conf 2)" ]
 }
 
 second_survivor() {

@@ -10,6 +10,13 @@
 
 enum kind { KIND_UNSET, KIND_RAW, KIND_LIBPAXOS, KIND_REDIS, KIND_LOCKS, KIND_MACHINE };
 
+/* How a host comes to replace a member. */
+enum succession {
+	SUCCESSION_REBUILT,		/* it has that member's address */
+	SUCCESSION_OTHER,
+	SUCCESSION_CORRECTED,		/* an unfinished join was for another member, or for none */
+};
+
 struct host {
 	/* The options. */
 	const char *device, *key_file, *gid, *address, *single_copy, *service;
@@ -52,7 +59,7 @@ int host_set(struct host *host, int setting, const char *text);
 /* inherit.c: applies the other options.  @in_group: the file's gid overrides a default. */
 int host_apply_role(struct host *host, bool in_group);
 /* The same, after the settings of the group and of the member that this host replaces, or 0. */
-int host_inherit(struct host *host, uint16_t predecessor, bool rebuilt);
+int host_inherit(struct host *host, uint16_t predecessor, enum succession how);
 /* Completes the addresses of this host from its routes to the members. */
 int host_find_addresses(struct host *host);
 

@@ -76,8 +76,17 @@ static int adopt_shared(struct host *host)
 	return EXIT_DONE;
 }
 
-/* The application's options make a server of a new host, but not of a @rebuilt one. */
-static void inherit_role(struct host *host, const struct paxos_profile *old, bool rebuilt)
+/* A copy of another host's file names that host's node, and says nothing about this one's role. */
+static bool has_own_file(const struct host *host, uint16_t predecessor)
+{
+	const struct conf *conf = &host->conf;
+	uint16_t node = conf->add.node;
+
+	return (!node || node == conf->node || node == predecessor) &&
+	       !memcmp(conf->add.cluster, host->roster.answer.cluster, sizeof(conf->add.cluster));
+}
+
+static void inherit_tuning(struct host *host, const struct paxos_profile *old)
 {
 	const struct paxos_profile *list = host->roster.profile;
 	struct ipc_group_add *add = &host->conf.add;
@@ -86,12 +95,23 @@ static void inherit_role(struct host *host, const struct paxos_profile *old, boo
 	for (const struct paxos_profile *at = list; at < list + PAXOS_PROFILES; at++)
 		if (!line[SETTING(keep_copy)] && !host->single_copy && (!old || at == old))
 			add->keep_copy |= at->flags & PAXOS_PROFILE_KEEP_COPY;
-	if (!old)
-		return;
-	if (!line[SETTING(never_lead)] && (rebuilt || (!host->kind && !host->gid)))
-		add->never_lead |= old->flags & PAXOS_PROFILE_NEVER;
-	if (!line[SETTING(priority)] && !add->priority)
+	if (old && !line[SETTING(priority)] && !add->priority)
 		add->priority = old->priority;
+}
+
+/* The application's options make a server of another host, but not of a rebuilt one. */
+static int inherit_role(struct host *host, const struct paxos_profile *old, enum succession how)
+{
+	bool never = old->flags & PAXOS_PROFILE_NEVER, serves = host->kind || host->gid;
+
+	if (host->keeps_role)
+		host->tie_breaker &= never;
+	else if (host->tie_breaker || host->server || (serves && how != SUCCESSION_REBUILT))
+		return EXIT_DONE;
+	if (profile_is_tie_breaker(old) && (host->keeps_role || !serves))
+		host->tie_breaker = true;
+	return host->tie_breaker ? EXIT_DONE :
+				   host_set(host, SETTING(never_lead), never ? "never" : "allowed");
 }
 
 static int inherit_access(struct host *host, const struct paxos_profile *old)
@@ -101,11 +121,11 @@ static int inherit_access(struct host *host, const struct paxos_profile *old)
 	uint64_t number;
 	bool usable;
 
-	/* A learner need not run the application, so it stays as it was. */
+	/* A learner need not run the application, and its --gid may be meant only for readers. */
 	if (!old || !profile_gid(old))
-		from = add->never_lead || (host->learner && (old || host->configured)) ? NULL :
+		from = add->never_lead || (host->learner && old) ? NULL :
 		       profile_common_access(host->roster.profile);
-	if (!from || add->shared || host->tie_breaker)
+	if (!from || add->shared || host->tie_breaker || (host->learner && host->gid))
 		return EXIT_DONE;
 	/* A number that has no name there must not give access to an unrelated group here. */
 	usable = getgrnam(from->gid) ||
@@ -120,27 +140,22 @@ static int inherit_access(struct host *host, const struct paxos_profile *old)
 		    host->conf.group, from->gid);
 }
 
-/* A copy of another host's file names that host's node, and says nothing about this one's role. */
-static bool has_own_file(const struct host *host, uint16_t predecessor)
-{
-	const struct conf *conf = &host->conf;
-	uint16_t node = conf->add.node;
-
-	return (!node || node == conf->node || node == predecessor) &&
-	       !memcmp(conf->add.cluster, host->roster.answer.cluster, sizeof(conf->add.cluster));
-}
-
-int host_inherit(struct host *host, uint16_t predecessor, bool rebuilt)
+int host_inherit(struct host *host, uint16_t predecessor, enum succession how)
 {
 	const struct paxos_profile *old = profile_of(host->roster.profile, predecessor);
+	bool blank = how == SUCCESSION_CORRECTED || !has_own_file(host, predecessor);
+	int code = adopt_shared(host);
 
-	if (old && host->keeps_role)
-		host->tie_breaker = profile_is_tie_breaker(old);
-	if (!host->configured && (predecessor ? !old : !host->roster.profile->node))
-		warning("the group does not know %s, as with version 0.4.0: gid, leader and single-copy come only from the options",
-			predecessor ? "the old member's settings" : "its members' settings");
-	if (!has_own_file(host, predecessor))
-		inherit_role(host, old, rebuilt);
-	return adopt_shared(host) ?: apply_leader(host) ?: inherit_access(host, old) ?:
-	       host_apply_role(host, true);
+	if (!code && !host->configured && (predecessor ? !old : !host->roster.profile->node))
+		warning("the group does not know %s, as with version 0.4.0: check gid, leader and single-copy in %s",
+			predecessor ? "the old member's settings" : "its members' settings",
+			host->conf.path);
+	inherit_tuning(host, old);
+	/* create may have written the file from its options, before it could reach the group. */
+	if (!code && old && (blank || host->keeps_role))
+		code = inherit_role(host, old, how);
+	code = code ?: apply_leader(host);
+	if (!code && (blank || host->server || (host->keeps_role && old && profile_gid(old))))
+		code = inherit_access(host, old);
+	return code ?: host_apply_role(host, true);
 }

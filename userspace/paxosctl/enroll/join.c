@@ -130,7 +130,7 @@ static int renew(struct host *host, const char *why)
 		warning("this host's journal has %" PRIu64 " MiB, and that of node %u has %" PRIu64 " MiB; if the log does not fit, move the journal with paxosctl resize",
 			host->disk.ring_size >> 20, le16toh(answer->sponsor),
 			(uint64_t)le64toh(answer->journal_size) >> 20);
-	return code;
+	return code ?: roster_fetch(&host->roster, &host->disk);
 }
 
 /* Is it a stopped member whose superblocks do not allow a start? */

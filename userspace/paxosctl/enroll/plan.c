@@ -117,20 +117,26 @@ int plan_node(struct host *host, uint16_t own)
 		   roster_fetch_profiles(&host->roster, host->conf.group) ?:
 		   check_name(host, &outgoing);
 	uint16_t predecessor = outgoing.voter ?: outgoing.here ?: outgoing.named;
+	const struct paxos_profile *profile = profile_of(host->roster.profile, own);
 
 	if (code)
 		return code;
 	if (!own && host->replace && !outgoing.named)
 		return fail(EXIT_MISSING, "%s is not a member of group %s: see paxosctl member list there",
 			    host->replace, host->conf.group);
-	keep_role(host, &outgoing, profile_of(host->roster.profile, own));
-	return host_inherit(host, predecessor ?: own, predecessor == outgoing.here);
+	keep_role(host, &outgoing, profile);
+	if (is_joining(profile) && outgoing.named && outgoing.named != le16toh(profile->replaces))
+		return host_inherit(host, predecessor, SUCCESSION_CORRECTED);
+	return host_inherit(host, predecessor ?: own,
+			    predecessor == outgoing.here ? SUCCESSION_REBUILT : SUCCESSION_OTHER);
 }
 
 /* An earlier --replace still applies, unless that member runs: its omission may be a correction. */
-static void resume_replacement(struct host *host, const struct paxos_profile *own)
+static void resume_replacement(struct host *host, const struct paxos_profile *own, uint16_t here)
 {
-	const struct roster_member *old = roster_find(&host->roster, le16toh(own->replaces));
+	const struct paxos_profile *earlier = profile_of(host->roster.profile, here);
+	uint16_t node = le16toh(is_joining(own) || !earlier ? own->replaces : earlier->replaces);
+	const struct roster_member *old = roster_find(&host->roster, node);
 
 	if (!old || host->replace || host->learner)
 		return;
@@ -152,11 +158,12 @@ int plan_promotion(struct host *host)
 		return ipc_fail(host->ipc, error);
 	if (status.voter || !roster_says(&host->roster, PAXOS_JOIN_ABLE))
 		return EXIT_DONE;
-	resume_replacement(host, status.profile);
+	host->resumed = 0;
 	code = host_find_addresses(host) ?: plan_outgoing(host, host->disk.node, &outgoing);
 	if (code)
 		return code;
 	keep_role(host, &outgoing, status.profile);
-	error = ipc_set_joining(host->ipc, group, !host->learner, outgoing.named);
+	resume_replacement(host, status.profile, outgoing.here);
+	error = ipc_set_joining(host->ipc, group, !host->learner, outgoing.named ?: host->resumed);
 	return error && error != -EOPNOTSUPP ? ipc_fail(host->ipc, error) : EXIT_DONE;
 }

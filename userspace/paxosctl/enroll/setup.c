@@ -268,15 +268,14 @@ int host_start_service(const struct host *host)
 
 /* A running node holds its port and its device, so it is stopped for the last checks. */
 static int check_and_stop(struct host *host, const struct conf *parsed, const char *why,
-			  uint64_t *size)
+			  bool running, uint64_t *size)
 {
 	struct ipc_status status;
-	bool running = !ipc_status(host->ipc, host->conf.group, &status);
 	int code = (why ? host_check_erase(host, why) : check_kept_disk(host)) ?:
 		   group_check_module(host->ipc, &parsed->add) ?: unit_check_service(service(host));
 
 	if (!code && running)
-		code = host_stop(host);
+		code = node_stop(&host->conf);
 	if (code)
 		return code;
 	code = conf_check_listen(parsed);
@@ -284,7 +283,7 @@ static int check_and_stop(struct host *host, const struct conf *parsed, const ch
 		code = check_device(host, host->force || host->disk.node, size);
 	if (code && running && host->configured)
 		node_start(&host->conf, &status);
-	return code || running ? code : host_stop(host);
+	return code || (running && !why) ? code : host_stop(host);
 }
 
 int host_set_up(struct host *host, const struct layout *layout, const struct conf_peer *peer,
@@ -292,16 +291,20 @@ int host_set_up(struct host *host, const struct layout *layout, const struct con
 {
 	char *text = conf_text(host, layout, peer, peers), *copy = must(strdup(text));
 	struct conf *parsed = must(malloc(sizeof(*parsed)));
-	bool overwrite = host->force || host->disk.node;
+	bool overwrite = host->force || host->disk.node, running = host_is_running(host);
+	struct ipc_status status;
 	uint64_t size = 0;
 	int code = conf_read_text("the new file", copy, parsed) ?:
-		   conf_place(parsed, layout->node) ?: check_and_stop(host, parsed, why, &size);
+		   conf_place(parsed, layout->node) ?:
+		   check_and_stop(host, parsed, why, running, &size);
 
 	if (!code && why)
 		code = erase(host, why);
 	code = code ?: write_file(host, layout, text);
 	if (!code && why)
 		code = format(host, layout, overwrite, size);
+	else if (!code && running)
+		code = node_start(&host->conf, &status);
 	free(parsed);
 	free(copy);
 	free(text);
