@@ -15,7 +15,7 @@ all_serve() {
 }
 
 starts() {
-	group_for_servers && serve_all && comes_true 20 is 4 about 1 rules_version &&
+	group_for_servers && serve_all && comes_true 20 is 5 about 1 rules_version &&
 		rc 1 acl setuser app on '>secret' '~app:*' +@all -@admin
 }
 

@@ -29,7 +29,9 @@ enum operation {
 	OPERATION_RULES_2 = 1 << 9,
 	OPERATION_RULES_3 = 1 << 10,
 	OPERATION_RULES_4 = 1 << 11,
-	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4,
+	OPERATION_RULES_5 = 1 << 13,
+	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4 |
+			  OPERATION_RULES_5,
 	/* Since rules 4: it has measured TTLs: see expiry/remaining.h. */
 	OPERATION_TTLS = 1 << 12,
 	/* It ends with a profile: see profile.h. */

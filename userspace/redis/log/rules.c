@@ -4,7 +4,7 @@
  *
  * The flags of an operation name the rules by which it is executed, for ever.  Rules 1 are those of
  * module 0.1.0, and rules 2 those of 0.2.0.  Rules 3 check watched keys and expiry entries against
- * the exact history in changes.c, and are those of 0.3.0.  README.md lists what rules 4 change.
+ * the exact history in changes.c, and are those of 0.3.0.  README.md lists the later changes.
  * A module stops at a flag that it does not know instead of diverging, so hosts set a flag only
  * once the group is finalized to that version.
  *
@@ -86,7 +86,8 @@ bool rules_finalized(void)
 static uint32_t flags_of(unsigned int version)
 {
 	return (version >= 2 ? OPERATION_RULES_2 : 0) | (version >= 3 ? OPERATION_RULES_3 : 0) |
-	       (version >= 4 ? OPERATION_RULES_4 | version_series() << OPERATION_SERIES_SHIFT : 0);
+	       (version >= 4 ? OPERATION_RULES_4 | version_series() << OPERATION_SERIES_SHIFT : 0) |
+	       (version >= 5 ? OPERATION_RULES_5 : 0);
 }
 
 uint32_t rules_flags(void)
@@ -122,8 +123,8 @@ void rules_note_origin(uint64_t origin)
 void rules_note_operation(uint32_t operation)
 {
 	run.operations++;
-	run.rules = operation & OPERATION_RULES_4 ? 4 : operation & OPERATION_RULES_3 ? 3 :
-		    operation & OPERATION_RULES_2 ? 2 : 1;
+	run.rules = operation & OPERATION_RULES_5 ? 5 : operation & OPERATION_RULES_4 ? 4 :
+		    operation & OPERATION_RULES_3 ? 3 : operation & OPERATION_RULES_2 ? 2 : 1;
 	if (run.rules >= 2)
 		finalize(run.rules);
 }
@@ -269,7 +270,7 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 
 	if (argc - force > 2 || (argc - force == 2 && redis.to_integer(argv[1], &version)) ||
 	    version < 2 || version > RULES_NEWEST)
-		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3|4] [FORCE]");
+		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3|4|5] [FORCE]");
 	if (why)
 		return answer_errorf(ctx, "TRYAGAIN nothing was changed: %s", why);
 	if (argc - force == 2 && version < rules.version)
