@@ -548,10 +548,43 @@ def a_restore_that_returns_unfinished_work_fails():
 
 
 @case
-def apply_may_return_an_iterator_but_no_coroutine():
-    machine = overriding(Journal, apply=lambda _, value: coroutine() if value == b"c" else generator())
-    with started(machine) as (_, one):
+def a_restore_may_not_leave_its_work_to_a_function():
+    for restore in (lambda self, file: lambda: Journal.restore(self, file),
+                    lambda self, file: lambda data=file.read(): setattr(self, "values", data)):
+        with started(Journal()) as (group, one):
+            one.submit(b"a")
+            group.trim()
+            with check.assertLogs("paxos") as logs, check.assertRaises(paxos.Error):
+                with replica(group, 2, overriding(Journal, restore=restore)) as two:
+                    two.read()
+            assert "never called" in logs.output[0]
+
+
+@case
+def a_restore_may_return_a_harmless_value():
+    def restore(self, file):
+        Journal.restore(self, file)
+        self.handler = equal
+        return result
+
+    (finished := concurrent.futures.Future()).set_result(None)
+    for result in True, 7, {"a": 1}, Journal, equal, lambda: None, finished:
+        with started(Journal()) as (group, one):
+            one.submit(b"a")
+            group.trim()
+            with replica(group, 2, overriding(Journal, restore=restore)) as two:
+                equal(two.submit(b"b"), 2)
+
+
+@case
+def apply_may_return_an_iterator_or_a_coroutine_other_than_itself():
+    async def apply():
+        pass
+
+    results = {b"g": generator, b"r": coroutine, b"c": apply}
+    with started(overriding(Journal, apply=lambda _, value: results[value]())) as (_, one):
         equal(list(one.submit(b"g")), [None])
+        one.submit(b"r").close()
         with raises(paxos.UnknownOutcome, "never awaited"):
             one.submit(b"c")
 

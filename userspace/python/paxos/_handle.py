@@ -13,14 +13,13 @@ import threading
 import warnings
 import weakref
 from collections.abc import Callable, Iterator
-from types import CoroutineType
 from typing import Any, NamedTuple, cast
 
 from . import _library
 from ._background import Background
 from ._output import output
 from ._signals import Deferral
-from ._synchronous import check_method, check_result
+from ._synchronous import check_applied, check_method, check_restored, check_result
 from ._types import DiskStateMachine, Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
 
 Path = str | os.PathLike[str]
@@ -382,8 +381,7 @@ class Handle:
     def on_apply(self, address: int, length: int, number: int) -> None:
         self._set_position()
         result = self._call_machine(self._machine.apply, ctypes.string_at(address, length))
-        if isinstance(result, CoroutineType):       # a future or an iterator is a valid result
-            check_result(result, "apply()")
+        check_applied(result)
         if request := self._pending.get(number):
             request.result = result
 
@@ -418,7 +416,7 @@ class Handle:
     def on_restore(self, fd: int) -> int:
         def restore() -> None:
             with open(fd, "rb", closefd=False) as file:
-                self._transfer("restore", file)
+                check_restored(self._transfer("restore", file), self._machine)
 
         self._set_position()
         return self._try_restoring(restore)
