@@ -8,7 +8,7 @@ add_tier test,check library-model 45 "libpaxos on a model of the kernel: its lim
 add_tier test,check library-backend 3 "The installed test backend, as an ordinary user: the guide's
 	example tests, and the conformance suite."
 add_tier test,check library-database 4 "The SQLite example on the test backend: common schemas,
-	refused SQL, imports, and an upgrade from 0.3.0."
+	refused SQL, imports, damage, and upgrades from 0.3.0 and 0.4.0."
 add_tier check library 100 "A key-value server on libpaxos stays linearizable through kills, a
 	partition, a replaced host and a salvage. The kernel passes the test backend's conformance
 	suite."

@@ -7,9 +7,8 @@
     {"snapshot": true}
 
 A write is one transaction. The reply has "rows" or "error". If it has "retry", or is lost, send
-the same request to any host: a client's sequence number takes effect once. Run the same version of
-SQLite and Python on all hosts. Admit only trusted clients, because SQL can exhaust disk and memory.
-deterministic_sql.py lists the SQL that is refused.
+the same request to any host: a client's sequence number takes effect once. Admit only trusted
+clients, because SQL can exhaust disk and memory. deterministic_sql.py lists the SQL that is refused.
 
 A write may add at most a third of the free space on the host that received it; 1 MiB is always
 allowed. An update of existing rows needs their size in the -wal file, and a large sort needs
@@ -18,30 +17,31 @@ temporary files. A host whose disk fills up stops, and continues when restarted 
 To rebuild a table, add "foreign_keys": false to the write. Otherwise DROP TABLE runs the ON DELETE
 actions. The foreign keys of all tables are then checked at the end of the write.
 
-A database that release 0.3.0 has written to keeps that release's rules, version 1. They ignore
+A database that an earlier release has written to keeps that release's rules. Those of 0.3.0 ignore
 foreign keys, and refuse AUTOINCREMENT, dates and random numbers. When all hosts run this program,
-send {"upgrade": true} to one of them. That cannot be undone. A host that still runs 0.3.0 stops
-with "malformed database schema (if)"; its database is intact, and this program continues from it.
-The read "PRAGMA foreign_key_check" lists old rows that violate a key.
+send {"upgrade": true} to one of them; see upgrade.md. That cannot be undone. The read
+"PRAGMA foreign_key_check" lists old rows that violate a key.
+
+python.md says what to do with a damaged database, and how to upgrade SQLite and Python.
 """
 
 import asyncio
 import datetime
 import errno
 import fcntl
-import hashlib
 import json
 import os
 import re
 import sqlite3
 import sys
+import threading
 from collections.abc import Callable, Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from typing import Any
 
 import paxos.aio
-from deterministic_sql import (BAD_INPUT, REJECTIONS, Reader, Version1, Version2, Writer, code,
-                               connect, quote)
+from deterministic_sql import (BAD_INPUT, REJECTIONS, Reader, Version1, Version2, Version3, Writer,
+                               code, connect, quote)
 
 SCHEMA = """BEGIN;
     CREATE TABLE _position(bytes);
@@ -52,22 +52,50 @@ SCHEMA = """BEGIN;
 # is a write that stops it, with "malformed database schema (if)", and leaves its database intact.
 UPGRADE = (b'{"client": "version 2", "sequence": 9223372036854775807, "write":'
            b' [["DROP TABLE IF EXISTS [if]"], ["CREATE TABLE IF NOT EXISTS if(version_2)"]]}')
+UPGRADE_3 = b"version 3"    # follows UPGRADE, and stops release 0.4.0
+# The column and the trigger also stop an older release that gets this state from a snapshot.
+# Statistics would make the order of rows depend on when a host has loaded them.
+MIGRATIONS = {
+    2: """ALTER TABLE _clients ADD COLUMN version DEFAULT 2;
+          DROP TABLE IF EXISTS sqlite_stat1; DROP TABLE IF EXISTS sqlite_stat4""",
+    3: "CREATE TRIGGER _clients BEFORE INSERT ON _clients WHEN new.version < 3"
+       " BEGIN SELECT RAISE(ABORT, 'the database needs a newer database.py'); END"}
 REFUSED_BY_VERSION_1 = r'{"error": "(not authorized|the statement is not deterministic)'
+WAL_MAX = 8 << 20
+
+
+class Damaged(sqlite3.DatabaseError):
+    sqlite_errorcode = sqlite3.SQLITE_CORRUPT
 
 
 def open_writer(path: str) -> Writer:
     with closing(connect(path)) as db:
+        if db.execute("SELECT 1 FROM sqlite_schema WHERE type = 'trigger'"
+                      " AND name = '_clients'").fetchall():
+            return Version3(path)
         upgraded = len(db.execute("SELECT * FROM _clients LIMIT 0").description) > 3
     return Version2(path) if upgraded else Version1(path)
 
 
-def rows(db: sqlite3.Connection, table: str) -> Iterator[Any]:
+def check_integrity(db: sqlite3.Connection, table: str | None = None) -> None:
+    """The digest reads no index. A row that violates a constraint does so on every host."""
+    db.execute("PRAGMA ignore_check_constraints = ON")
+    scope = 2**31 - 1 if table is None else quote(table)    # a number limits the complaints
     try:
-        yield from db.execute(f"SELECT * FROM {quote(table)}")
+        for (text,) in db.execute(f"PRAGMA integrity_check({scope})"):
+            if not re.match(r"ok$|\S+ value in ", text):
+                raise Damaged(" ".join(text.splitlines()[:2]))
     except sqlite3.Error as error:
         if code(error) not in REJECTIONS:
             raise
-        yield str(error)    # a generated column can fail for an older row, on every host
+        if table is None:       # a generated column that fails must not hide the other tables
+            for (name,) in db.execute("SELECT name FROM sqlite_schema WHERE type = 'table'"):
+                check_integrity(db, name)
+
+
+def check_snapshot(path: str) -> None:
+    with closing(connect(path, "ro&immutable=1")) as db:    # creates no -wal file
+        check_integrity(db)
 
 
 @contextmanager
@@ -92,24 +120,81 @@ def exclusive(path: str) -> Iterator[None]:
         yield
 
 
+class Wal:
+    """Bounds the -wal file, which SQLite cannot reuse while reads overlap."""
+
+    def __init__(self, path: str) -> None:
+        self.path = os.path.realpath(path)
+        self.lock = threading.Condition()       # writers hold it too
+        self.reads = 0
+        self.pinned = 0     # bytes that a save or another process kept from the last checkpoint
+
+    def size(self) -> int:
+        with suppress(FileNotFoundError):
+            return os.path.getsize(f"{self.path}-wal")
+        return 0
+
+    @contextmanager
+    def reading(self) -> Iterator[None]:
+        with self.lock:
+            self.pinned = min(self.pinned, self.size())
+            while self.size() > self.pinned + WAL_MAX:
+                if self.reads:
+                    self.lock.wait()
+                    continue
+                with suppress(sqlite3.OperationalError), closing(connect(self.path, "rw")) as db:
+                    db.executescript("PRAGMA busy_timeout = 0; PRAGMA wal_checkpoint(TRUNCATE)")
+                self.pinned = self.size()
+            self.reads += 1
+        try:
+            yield
+        finally:
+            with self.lock:
+                self.reads -= 1
+                self.lock.notify_all()
+
+
 class Database(paxos.DiskStateMachine[str]):
     def __init__(self, path: str) -> None:
-        self.path = path
-        with closing(connect(path)) as db:
+        self.path, self.wal = path, Wal(path)
+        self.damage = ""
+        self.on_damage: Callable[[], object] = lambda: None     # called in any thread
+        with self.intact(), closing(connect(path)) as db:
+            check_integrity(db)
             if not db.execute("SELECT 1 FROM sqlite_schema").fetchone():
                 db.executescript(SCHEMA)
             self.file = os.stat(path)
             self.use(open_writer(path))
 
+    @contextmanager
+    def intact(self) -> Iterator[None]:
+        """After one use of the database has found damage, every use fails."""
+        if self.damage:
+            raise Damaged(self.damage)
+        try:
+            yield
+        except sqlite3.Error as error:
+            if code(error) not in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
+                raise
+            self.damage = (f"{self.path} is damaged ({error}): if another host has the state, move"
+                           " it aside with its -wal and -shm files and the directory, and restart")
+            self.on_damage()
+            raise Damaged(self.damage) from error
+
     def use(self, writer: Writer) -> None:
         self.writer, self.db = writer, writer.db
-        self.db.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL")
-        self.unused = isinstance(writer, Version1) and not self.db.execute(
+        self.db.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL;"
+                              f"PRAGMA journal_size_limit = {WAL_MAX}")
+        self.unused = writer.version < 3 and not self.db.execute(
             "SELECT 1 FROM _clients LIMIT 1").fetchone()
 
     def apply(self, value: bytes) -> str:
-        if value == UPGRADE:
-            return self.upgrade()
+        with self.intact(), self.wal.lock:
+            if value in (UPGRADE, UPGRADE_3):
+                return self.upgrade(2 if value == UPGRADE else 3)
+            return self.write(value)
+
+    def write(self, value: bytes) -> str:
         if value.startswith(b"version"):    # reserved for the next upgrade
             raise NotImplementedError(f"the log needs a newer database.py: {value[:20]!r}")
         try:
@@ -124,27 +209,24 @@ class Database(paxos.DiskStateMachine[str]):
             return str(last[1]) if last[0] == sequence else '{"error": "the sequence is too old"}'
 
         def record(reply: str) -> None:
-            self.db.execute("REPLACE INTO _clients(client, sequence, reply) VALUES (?, ?, ?)",
+            version = f", {self.writer.version}" if self.writer.version > 1 else ""
+            self.db.execute(f"REPLACE INTO _clients VALUES (?, ?, ?{version})",
                             [client, sequence, reply])
             self.db.execute("UPDATE _position SET bytes = ?", [self.position])
 
         self.unused = False
         return self.writer.write(statements, request, record)
 
-    def upgrade(self) -> str:
-        if isinstance(self.writer, Version1):
+    def upgrade(self, version: int) -> str:
+        if self.writer.version == 1:
             try:
                 with closing((trial := Version2(self.path)).db):
                     trial.check_database()
             except ValueError as error:
                 return json.dumps({"error": f"cannot upgrade the database: {error}"})
-            # The column also stops release 0.3.0 if that gets this state from a snapshot.
-            # Statistics would make the order of rows depend on when a host has loaded them.
-            self.db.executescript(f"""BEGIN IMMEDIATE;
-                ALTER TABLE _clients ADD COLUMN version DEFAULT 2;
-                DROP TABLE IF EXISTS sqlite_stat1; DROP TABLE IF EXISTS sqlite_stat4;
-                UPDATE _position SET bytes = x'{self.position.hex()}';
-                COMMIT""")
+        if self.writer.version == version - 1:
+            self.db.executescript(f"BEGIN IMMEDIATE; {MIGRATIONS[version]};"
+                                  f"UPDATE _position SET bytes = x'{self.position.hex()}'; COMMIT")
             with closing(self.db):
                 self.use(open_writer(self.path))
         return json.dumps({"rows": []})
@@ -157,24 +239,30 @@ class Database(paxos.DiskStateMachine[str]):
     def sync(self) -> bytes:
         self.check_file()
         # Commits need not be durable until now, because the log has their values.
-        self.db.executescript("PRAGMA synchronous = FULL; PRAGMA user_version = 0;"
-                              "PRAGMA synchronous = NORMAL")
-        return bytes(self.db.execute("SELECT bytes FROM _position").fetchone()[0])
+        with self.intact(), self.wal.lock:
+            (same,) = self.db.execute("PRAGMA user_version").fetchone()
+            self.db.executescript(f"PRAGMA synchronous = FULL; PRAGMA user_version = {same};"
+                                  "PRAGMA synchronous = NORMAL")
+            return bytes(self.db.execute("SELECT bytes FROM _position").fetchone()[0])
 
     def save_path(self, path: str) -> Callable[[], None]:
         self.check_file()
-        source = connect(self.path, "ro")
-        source.executescript("BEGIN; SELECT 1 FROM _position")     # fixes the state that it sees
+        with self.intact():
+            source = connect(self.path, "ro")
+            source.executescript("BEGIN; SELECT 1 FROM _position")     # fixes the state that it sees
 
         def copy() -> None:
-            with full_as_enospc(), closing(source), closing(connect(path)) as target:
-                target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
-                source.backup(target)
+            with self.intact():
+                with full_as_enospc(), closing(source), closing(connect(path)) as target:
+                    target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
+                    source.backup(target)
+                check_snapshot(path)
         return copy
 
     def restore_path(self, path: str) -> Callable[[], None]:
         def copy() -> None:
-            with closing(open_writer(path).db) as source:
+            check_snapshot(path)        # older releases save without a check
+            with self.wal.lock, closing(open_writer(path).db) as source:
                 source.execute("UPDATE _position SET bytes = ?", [self.position])
                 sizes = {db.execute("PRAGMA page_size").fetchone() for db in (source, self.db)}
                 if len(sizes) > 1:      # the page size cannot change in WAL mode
@@ -186,13 +274,8 @@ class Database(paxos.DiskStateMachine[str]):
         return copy
 
     def digest(self) -> int:
-        digest = hashlib.sha256()
-        for kind, name, sql in self.db.execute("SELECT type, name, sql FROM sqlite_schema"
-                                               " WHERE name != '_position' ORDER BY 1, 2"):
-            digest.update(repr(sql).encode())
-            for row in rows(self.db, name) if kind == "table" else ():
-                digest.update(repr(row).encode())
-        return int.from_bytes(digest.digest())
+        with self.intact():
+            return self.writer.digest()
 
     def room(self) -> int | None:
         """Return the bytes that a write may add. It needs them in the -wal file as well."""
@@ -201,14 +284,18 @@ class Database(paxos.DiskStateMachine[str]):
 
     def query(self, statement: Any) -> str:
         self.check_file()
-        return Reader(self.path).read(statement)
+        with self.intact(), self.wal.reading():
+            return Reader(self.path).read(statement)
 
 
 def stamp(request: Any, growth: int | None = None) -> bytes:
     """Return the value for a write. Version 1 ignores the added fields."""
     added = {"time": datetime.datetime.now(datetime.UTC).isoformat(), "seed": os.urandom(16).hex(),
              "growth": growth}
-    text = json.dumps(request | added, ensure_ascii=False, separators=(",", ":"))
+    value = request | added
+    if str(value.get("foreign_keys")).lower() in ("0", "0.0", "false", "no", "off"):
+        value["foreign_keys"] = False       # the rules know only this spelling
+    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
     return text.encode(errors="surrogatepass")
 
 
@@ -220,10 +307,14 @@ def strict(reply: str) -> str:
 
 
 async def main(group: str, file: str, directory: str, socket: str, backup: str = "") -> None:
+    async def upgrade() -> str:
+        reply = await replica.submit(UPGRADE)
+        return reply if "error" in json.loads(reply) else await replica.submit(UPGRADE_3)
+
     async def write(request: Any) -> str:
-        if database.unused:     # a new database starts with version 2, but this host may only lag
+        if database.unused:     # a new database starts with version 3, but this host may only lag
             await replica.read()
-        if database.unused and "error" in json.loads(reply := await replica.submit(UPGRADE)):
+        if database.unused and "error" in json.loads(reply := await upgrade()):
             return reply
         reply = await replica.submit(stamp(request, database.room()))
         if isinstance(database.writer, Version1) and re.match(REFUSED_BY_VERSION_1, reply):
@@ -237,13 +328,13 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
             if "write" in request:
                 return await write(request)
             if request == {"upgrade": True}:
-                return await replica.submit(UPGRADE)
+                return await upgrade()
             await replica.read()
             if "snapshot" in request:
                 await replica.snapshot()
                 return json.dumps({"rows": []})
             return await asyncio.to_thread(database.query, request["read"])
-        except paxos.Error as error:
+        except (paxos.Error, Damaged) as error:
             return json.dumps({"error": str(error), "retry": True})
         except (sqlite3.Error, *BAD_INPUT) as error:
             return json.dumps({"error": repr(error)})
@@ -260,10 +351,17 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
     database = Database(file)
     with exclusive(file):
         async with paxos.aio.Replica(group, database, directory, verify_storage=True) as replica:
+            loop = asyncio.get_running_loop()
+            database.on_damage = lambda: loop.call_soon_threadsafe(replica.close)
             if backup:
                 await replica.import_backup(backup)
-            async with await asyncio.start_unix_server(serve, socket, limit=15 << 20):
-                await replica.serve_forever()
+            # Since Python 3.12, "async with" would wait until all clients have disconnected.
+            with closing(await asyncio.start_unix_server(serve, socket, limit=15 << 20)):
+                try:
+                    await replica.serve_forever()
+                finally:
+                    if database.damage:
+                        raise Damaged(database.damage)
 
 
 if __name__ == "__main__":

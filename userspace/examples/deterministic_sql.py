@@ -51,6 +51,7 @@ STEPS_MAX = 100_000_000     # of one statement, so that an endless one cannot st
 LENGTH_MAX = 16 << 20       # of one value, and of the rows in a reply
 GROWTH_MIN = 1 << 20        # no request allows less, so that small writes never depend on pages
 GROWTH_MAX = 256 << 20      # of the database in one write, which shared_error() keeps in memory
+VIRTUAL = 2                 # in PRAGMA table_xinfo, a generated column that is not stored
 ROWID_MAX = 2**63 - 1
 NO_ROWIDS = f"a rowid or an AUTOINCREMENT id must be less than {ROWID_MAX}"
 
@@ -86,6 +87,8 @@ def refuse(function: str, *_: Any) -> None:
 class Session:
     """A connection that runs clients' statements within limits."""
 
+    text = staticmethod(repr)       # of a row, for its length and the digest
+
     def __init__(self, path: str, mode: str) -> None:
         self.path, self.db = path, connect(path, mode)
         self.db.text_factory = lambda text: text.decode(errors="backslashreplace")
@@ -117,7 +120,7 @@ class Session:
             return sqlite3.SQLITE_OK
 
         def count(cursor: sqlite3.Cursor, row: Any) -> Any:
-            self.length += len(repr(row))
+            self.length += len(self.text(row))
             if self.length > LENGTH_MAX:
                 raise ValueError("the reply is too long")
             if [column[0] for column in cursor.description[:2]] == ["addr", "opcode"]:
@@ -170,11 +173,15 @@ class Reader(Session):
             try:
                 return json.dumps({"rows": [self.execute(statement)]}, default=bytes.hex)
             except (sqlite3.Error, *BAD_INPUT) as error:
+                if code(error) not in REJECTIONS:
+                    raise
                 return self.reject(error)
 
 
 class Writer(Session):
     """Runs transactions. The subclasses have the rules of each version."""
+
+    version: int
 
     def __init__(self, path: str, **functions: Callable[..., Any] | None) -> None:
         """The functions replace unstable ones, also in defaults and triggers. None keeps one."""
@@ -184,6 +191,15 @@ class Writer(Session):
         for name, count in self.plain.execute(UNSTABLE).fetchall():
             if function := functions.get(name, functools.partial(refuse, name)):
                 self.db.create_function(name, count, self.callback(function))
+        try:
+            self.db.execute("SELECT 1 FROM sqlite_schema LIMIT 0")
+        except sqlite3.Error as error:
+            if "non-deterministic functions" not in str(error):
+                raise
+            raise sqlite3.NotSupportedError(
+                f"{path}: date and time functions are refused in indexes and generated columns:"
+                " use an ordinary column instead"
+                + str(error).removeprefix("malformed database schema").partition(" - ")[0]) from None
 
     def authorize(self, action: int, one: str, two: str, schema: str | None) -> None:
         if one != "sqlite_temp_master":
@@ -248,9 +264,29 @@ class Writer(Session):
         self.db.commit()
         return reply
 
+    def rows(self, table: str) -> Iterator[Any]:
+        """Yield what the digest covers."""
+        try:
+            yield from self.db.execute(f"SELECT * FROM {quote(table)}")
+        except sqlite3.Error as error:
+            if code(error) not in REJECTIONS:
+                raise
+            yield str(error)    # a generated column can fail for an older row, on every host
+
+    def digest(self) -> int:
+        digest = hashlib.sha256()
+        for kind, name, sql in self.db.execute("SELECT type, name, sql FROM sqlite_schema"
+                                               " WHERE name != '_position' ORDER BY 1, 2"):
+            digest.update(self.text(sql).encode())
+            for row in self.rows(name) if kind == "table" else ():
+                digest.update(self.text(row).encode())
+        return int.from_bytes(digest.digest())
+
 
 class Version1(Writer):
     """The rules of release 0.3.0. Its replies are part of the state, so they must not change."""
+
+    version = 1
 
     def authorize(self, action: int, one: str, two: str, schema: str | None) -> None:
         if "sqlite_sequence" in (one.lower(), two.lower()):
@@ -271,7 +307,9 @@ class Version1(Writer):
 
 
 class Version2(Writer):
-    """The rules at the top of this file."""
+    """The rules of release 0.4.0, as at the top of this file. Its replies must not change either."""
+
+    version = 2
 
     def __init__(self, path: str) -> None:
         super().__init__(
@@ -386,7 +424,7 @@ class Version2(Writer):
         """The growth limit and an exhausted AUTOINCREMENT have the error of a full disk."""
         if code(error) != sqlite3.SQLITE_FULL:
             return error
-        with closing((trial := Version2(self.path)).db):        # without a disk
+        with closing((trial := type(self)(self.path)).db):      # without a disk
             trial.db.executescript("PRAGMA cache_spill = OFF; PRAGMA temp_store = MEMORY")
             try:
                 trial.run(statements, request)
@@ -404,3 +442,21 @@ class Version2(Writer):
         if not enforce and (broken := self.db.execute("PRAGMA foreign_key_check").fetchone()):
             raise ValueError(f"FOREIGN KEY constraint failed: {broken[0]} refers to {broken[2]}")
         return rows
+
+
+class Version3(Version2):
+    """The same SQL, with a digest that depends on neither Python's version nor SQLite's."""
+
+    version = 3
+    text = staticmethod(ascii)      # repr() depends on Python's Unicode tables
+
+    def rows(self, table: str) -> Iterator[Any]:
+        if table == "_clients":     # hosts may word a reply differently
+            return self.db.execute("""SELECT client, sequence, reply GLOB '{"error"*'"""
+                                   " FROM _clients ORDER BY rowid")
+        stored = [quote(row[1]) for row in self.pragma("table_xinfo", table) if row[6] != VIRTUAL]
+        order = [f"{quote(name)} COLLATE {quote(collation)}{' DESC' * descending}"  # WITHOUT ROWID
+                 for _, _, name, descending, collation, key in self.pragma("index_xinfo", table)
+                 if key]
+        return self.db.execute(f"SELECT {', '.join(stored)} FROM {quote(table)}"
+                               f" ORDER BY {', '.join(order) or '_rowid_'}")

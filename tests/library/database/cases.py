@@ -14,6 +14,7 @@ import shutil
 import sqlite3
 import sys
 import tempfile
+import threading
 import traceback
 import unittest
 import unittest.mock
@@ -23,6 +24,7 @@ import deterministic_sql
 import paxos
 import schemas
 from common import Tap
+from paxos._handle import Handle
 from paxos.testing import Group
 
 CASES = []
@@ -33,15 +35,27 @@ LARGEST = 2**63 - 1
 SEQUENCE = itertools.count(1)
 
 
+def load(release, name):
+    if not os.environ[release]:
+        raise unittest.SkipTest("an earlier release needs the git history")
+    spec = importlib.util.spec_from_file_location(
+        "released", f"{os.environ[release]}/userspace/examples/{name}.py")
+    spec.loader.exec_module(module := importlib.util.module_from_spec(spec))
+    return module
+
+
 @functools.cache
 def released():
     """The example of release 0.3.0."""
-    if not os.environ["RELEASED"]:
-        raise unittest.SkipTest("release 0.3.0 needs the git history")
-    spec = importlib.util.spec_from_file_location(
-        "released", f"{os.environ['RELEASED']}/userspace/examples/database.py")
-    spec.loader.exec_module(module := importlib.util.module_from_spec(spec))
-    return module
+    return load("RELEASED", "database")
+
+
+@functools.cache
+def released_4():
+    """The example of release 0.4.0."""
+    rules = load("RELEASED_4", "deterministic_sql")
+    with unittest.mock.patch.dict(sys.modules, deterministic_sql=rules):
+        return load("RELEASED_4", "database")
 
 
 def transaction(*statements, **options):
@@ -232,7 +246,8 @@ async def a_write_without_foreign_keys_is_checked_at_its_end():
         await hosts.write("CREATE TABLE p(id INTEGER PRIMARY KEY)", "INSERT INTO p VALUES (1)",
                           "CREATE TABLE c(p REFERENCES p ON DELETE CASCADE)",
                           "INSERT INTO c VALUES (1)")
-        await hosts.refused("c refers to p", "DELETE FROM p", foreign_keys=False)
+        for off in False, 0, "OFF":
+            await hosts.refused("c refers to p", "DELETE FROM p", foreign_keys=off)
         equal(await hosts.write("DELETE FROM p", "SELECT * FROM c"), [])
 
 
@@ -256,10 +271,11 @@ async def the_largest_rowid_neither_stops_nor_splits_the_hosts():
 
 @contextlib.contextmanager
 def machine():
-    """A state machine of version 2, without a log."""
+    """A state machine of version 3, without a log."""
     with tempfile.TemporaryDirectory() as home:
         one = database.Database(f"{home}/db")
         one.apply(database.UPGRADE)
+        one.apply(database.UPGRADE_3)
         with contextlib.closing(one.db):
             yield one
 
@@ -276,7 +292,7 @@ async def an_error_of_one_host_is_not_a_reply():
         with check.assertRaisesRegex(sqlite3.OperationalError, "full"):
             one.apply(database.stamp(transaction("INSERT INTO t(b) VALUES (zeroblob(1e6))")))
         equal(one.digest(), before)
-        check.assertRaises(NotImplementedError, one.apply, b"version 3")
+        check.assertRaises(NotImplementedError, one.apply, b"version 4")
 
 
 @case
@@ -315,20 +331,136 @@ async def a_disk_that_is_full_before_the_limit_gives_the_same_reply():
     assert len(replies) == 1 and "at most 2 MiB" in replies.pop()
 
 
+async def damage(hosts, node, name, lost_write):
+    """Zero the page of the table t or its index i, or undo the last write to it."""
+    async def checkpoint():
+        await hosts.read("SELECT 1", node)
+        hosts.machines[node].db.executescript("PRAGMA wal_checkpoint(TRUNCATE); PRAGMA shrink_memory")
+
+    await hosts.write("CREATE TABLE t(n, m)", "CREATE INDEX i ON t(n)")
+    [[page]] = await hosts.read(f"SELECT rootpage FROM sqlite_schema WHERE name = '{name}'", node)
+    await checkpoint()
+    with open(hosts.path(node), "r+b") as file:
+        old = os.pread(file.fileno(), 4096, (page - 1) * 4096)
+        await hosts.write("INSERT INTO t VALUES (1, 2)")
+        await checkpoint()
+        os.pwrite(file.fileno(), old if lost_write else bytes(4096), (page - 1) * 4096)
+
+
 @case
-async def a_database_with_a_damaged_page_is_not_served():
-    async with pair() as hosts:
-        await hosts.write("CREATE TABLE t(n)", "INSERT INTO t VALUES (1)")
-        [[page]] = await hosts.read("SELECT rootpage FROM sqlite_schema WHERE name = 't'")
-        await hosts.stop(2)
-        hosts.machines[2].db.close()
-        with open(hosts.path(2), "r+b") as file:
-            file.seek((page - 1) * 4096)
-            file.write(bytes(4096))
-        with check.assertLogs("paxos"), check.assertRaisesRegex(paxos.Stopped, "cannot be verified"):
+async def a_damaged_database_does_not_start_and_is_rebuilt():
+    for lost_write in False, True:
+        async with pair() as hosts:
+            await damage(hosts, 2, "i", lost_write)
+            for table in "a", "z":      # these end SQLite's check of the whole database
+                await hosts.write(f"CREATE TABLE {table} AS SELECT '{{' AS a",
+                                  f"ALTER TABLE {table} ADD b TEXT AS (json(a))")
+            with check.assertRaisesRegex(sqlite3.Error, "2.db is damaged"):
+                await hosts.restart(2)
+            await hosts.restart(1)
+            for suffix in "", "-wal", "-shm":
+                with contextlib.suppress(FileNotFoundError):
+                    os.remove(hosts.path(2) + suffix)
+            shutil.rmtree(hosts.group.directory(2))
             await hosts.start(2)
-            await asyncio.wait_for(hosts.tasks.pop(2), 5)
-        await hosts.write("INSERT INTO t VALUES (2)")
+            equal(await hosts.read("SELECT m FROM t WHERE n = 1"), [[2]])
+
+
+@case
+async def damage_stops_a_running_server():
+    for request in ({"snapshot": True}, {"read": ["SELECT m FROM t WHERE n = 1"]},
+                    transaction("INSERT INTO t VALUES (3, 4)", client="b")):
+        async with pair() as hosts:
+            await damage(hosts, 2, "i", lost_write="snapshot" in request)
+            _, idle = await asyncio.open_unix_connection(f"{hosts.home}/2.socket")
+            # The backend would compare the damaged state when its replica is closed.
+            with (contextlib.closing(idle), unittest.mock.patch("logging.Logger.exception"),
+                  unittest.mock.patch.object(Handle, "release", Handle.close)):
+                assert (await hosts.ask(2, **request)).get("retry"), request
+                with check.assertRaisesRegex(sqlite3.Error, "2.db is damaged"):
+                    await asyncio.wait_for(hosts.tasks.pop(2), 30)
+            assert not (hosts.group.directory(2) / "snapshot").exists()
+            equal(await hosts.write("SELECT m FROM t WHERE n = 1"), [[2]])
+
+
+@case
+async def a_damaged_snapshot_is_rejected_and_reindex_repairs_its_source():
+    async with running(released_4()) as hosts:
+        await damage(hosts, 1, "i", lost_write=True)
+        hosts.machines[1].save_path(saved := f"{hosts.home}/saved")()
+        with machine() as one:
+            before = one.digest()
+            check.assertRaisesRegex(sqlite3.Error, "index i", one.restore_path(saved))
+            equal(one.digest(), before)
+        await hosts.stop(1)
+        with contextlib.closing(sqlite3.connect(hosts.path(1))) as db:
+            db.execute("REINDEX")
+        await hosts.start(1)
+        equal(await hosts.read("SELECT m FROM t WHERE n = 1", 1), [[2]])
+
+
+@case
+async def overlapping_reads_do_not_grow_the_wal():
+    def read(reader, end):
+        with contextlib.closing(reader.db):
+            reader.db.executescript("BEGIN; SELECT 1 FROM t")
+            settled.set()
+            end.wait(30)
+
+    def wait():
+        settled.set()
+        threading.Condition.wait(one.wal.lock)
+
+    settled, reads, sizes = threading.Event(), [], []
+    with (unittest.mock.patch.object(database, "WAL_MAX", 100_000), machine() as one,
+          unittest.mock.patch.object(database.Reader, "read", read)):
+        one.wal.lock.wait = wait
+        one.apply(database.stamp(transaction("CREATE TABLE t AS SELECT 0 AS b")))
+        for _ in range(20):     # each read ends after the next has started, or has to wait
+            settled.clear()
+            reads.append((end := threading.Event(), threading.Thread(target=one.query, args=[end])))
+            reads[-1][1].start()
+            assert settled.wait(30)
+            if len(reads) > 1:
+                reads[0][0].set()
+                reads.pop(0)[1].join()
+            while not one.wal.reads:
+                await asyncio.sleep(0.001)
+            one.apply(database.stamp(transaction("UPDATE t SET b = randomblob(30000)")))
+            sizes.append(os.path.getsize(f"{one.path}-wal"))
+        end.set()
+        reads[0][1].join()
+    assert max(sizes) < 300_000, sizes
+
+
+@case
+async def the_wording_of_an_error_does_not_split_the_hosts():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(n)")
+        await hosts.read("SELECT 1")
+        hosts.machines[2].writer.explain = lambda error: "other words"
+        await hosts.refused("no such table", "DELETE FROM u")
+        await hosts.read("SELECT 1")
+        await hosts.restart(2)
+        await hosts.write("SELECT 1", node=2)
+
+
+@case
+async def the_digest_is_the_same_in_every_version_of_python_and_sqlite():
+    odd = ['CREATE TABLE "\U0001fa77"(a, b, c AS (b || 0), PRIMARY KEY(a COLLATE NOCASE DESC))'
+           " WITHOUT ROWID", 'CREATE INDEX covering ON "\U0001fa77"(b)', 'SELECT "a" FROM missing',
+           ['INSERT INTO "\U0001fa77" VALUES (?, ?), (?, 1), (x\'ff\', NULL)', ["\U0001fa77", 1 / 3, "B"]],
+           ["SELECT ?", [[]]], "EXPLAIN QUERY PLAN SELECT (SELECT 1) UNION SELECT 2"]
+    total = 0
+    for script in *map(schemas.transactions, schemas.ALL.values()), [("", [one]) for one in odd]:
+        with machine() as one:
+            for number, (mark, statements) in enumerate(script):
+                one.apply(json.dumps(transaction(
+                    *statements, client=number, sequence=1, foreign_keys=mark != "~", seed="",
+                    time="2001-02-03T04:05:06+00:00")).encode())
+            total += one.digest()
+    # Python 3.11 with SQLite 3.40.1, and 3.13 with 3.46.1. Only an edit of the SQL may change it.
+    equal(total % 2**64, 11666576603700524620)
 
 
 @case
@@ -436,6 +568,60 @@ async def an_existing_database_is_imported():
             assert os.path.exists(f"{hosts.path(2)}-wal")
     async with imported("CREATE VIRTUAL TABLE words USING fts5(a)") as hosts:
         await hosts.refused("words: virtual tables", "CREATE TABLE t(n)")
+
+
+@case
+async def an_import_keeps_the_user_version_and_rows_that_violate_constraints():
+    async with imported("PRAGMA user_version = 7; CREATE TABLE t(n, m); INSERT INTO t(n) VALUES (0);"
+                        "PRAGMA writable_schema = ON; UPDATE sqlite_schema"
+                        " SET sql = 'CREATE TABLE t(n CHECK (n), m NOT NULL)'") as hosts:
+        equal(await hosts.write("SELECT * FROM t", node=2), [[0, None]])
+        equal(hosts.machines[2].db.execute("PRAGMA user_version").fetchall(), [(7,)])
+
+
+@case
+async def an_import_names_an_index_on_a_date():
+    for name, sql in ("i", "CREATE INDEX i ON t(date(x))"), ("t", "ALTER TABLE t ADD y AS (date(x))"):
+        with check.assertRaisesRegex(sqlite3.Error, rf"date and time functions .*\({name}\)$"):
+            async with imported(f"CREATE TABLE t(x); {sql}"):
+                pass
+
+
+@case
+async def version_2_replays_as_in_its_release():
+    for script in schemas.ALL.values():
+        async with running(released_4(), database) as hosts:
+            await hosts.write("CREATE TABLE words AS SELECT 'é\U0001fa77'")
+            for number, (mark, statements) in enumerate(schemas.transactions(script)):
+                request = transaction(*statements, client=number, foreign_keys=int(mark != "~"))
+                await hosts.ask(1 + number % 2, **request)
+
+
+@case
+async def hosts_upgrade_from_version_2_one_at_a_time():
+    insert = "INSERT INTO t VALUES ('é', random()) RETURNING *"
+    async with running(released_4(), released_4()) as hosts:
+        await hosts.write("CREATE TABLE t(a, b)", "CREATE VIEW broken AS SELECT * FROM missing")
+        for node, program in (1, database), (1, released_4()), (2, database):
+            await hosts.restart(node, program)
+            await hosts.write(insert, node=1)
+            await hosts.write(insert, node=2)
+        reply = await hosts.ask(1, **(request := transaction(insert)))
+        equal(await hosts.ask(2, upgrade=True), {"rows": []})       # host 1 was missed
+        assert "needs a newer database.py" in await hosts.failure(1)
+        await hosts.start(1)
+        equal(await hosts.ask(1, **request), reply)
+        await hosts.refused("_clients", "DROP TRIGGER _clients")
+
+        hosts.group.trim()
+        with check.assertRaisesRegex(paxos.Stopped, "the storage differs"):
+            await hosts.start(3, released_4())      # it skips the upgrade with a snapshot
+            await asyncio.wait_for(hosts.tasks.pop(3), 30)
+        with check.assertRaisesRegex(sqlite3.Error, "needs a newer database.py"):   # if it is alone
+            hosts.machines[3].apply(database.stamp(transaction(insert)))
+        await hosts.start(3)
+        equal(await hosts.write(insert, "SELECT count(*) FROM t", node=3), [[8]])
+        equal([one.writer.version for one in hosts.machines.values()], [3, 3, 3])
 
 
 @case
