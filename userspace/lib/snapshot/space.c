@@ -21,6 +21,7 @@
 #define AWAY_BYTES (512u << 20)		/* the same while a member needs the old slots */
 #define TRIM_FRACTION 8		/* of the kept log: the least that is worth a trim */
 #define REST_FACTOR 9		/* early saves take at most a tenth of the time */
+#define CREDIT_US 30000000	/* of rest that may be owed, so that short work never waits */
 #define PAUSE_US 1000000
 #define PAUSE_DOUBLINGS 3
 
@@ -142,4 +143,16 @@ uint64_t space_pause_us(unsigned int failures, uint64_t duration_us)
 	uint64_t pause_us = PAUSE_US << (failures < PAUSE_DOUBLINGS ? failures : PAUSE_DOUBLINGS);
 
 	return pause_us > 4 * duration_us ? pause_us : 4 * duration_us;
+}
+
+void budget_spend(struct budget *budget, uint64_t duration_us, uint64_t now)
+{
+	if (budget->repaid_us + duration_us < now)
+		budget->repaid_us = now - duration_us;
+	budget->repaid_us += (REST_FACTOR + 1) * duration_us;
+}
+
+bool budget_is_spent(const struct budget *budget, uint64_t now)
+{
+	return budget->repaid_us > now + CREDIT_US;
 }

@@ -40,4 +40,14 @@ uint64_t space_wanted(const struct ipc_status *status, uint64_t applied, uint64_
 /* The pause after a failed save that took @duration_us, and followed @failures other ones. */
 uint64_t space_pause_us(unsigned int failures, uint64_t duration_us);
 
+/* Limits the work that other hosts request to a tenth of the time.  All zeroes at first. */
+struct budget {
+	uint64_t repaid_us;	/* by then, the work so far is a tenth of the time */
+};
+
+/* Such work has ended at @now, after @duration_us. */
+void budget_spend(struct budget *budget, uint64_t duration_us, uint64_t now);
+/* True if further work has to wait. */
+bool budget_is_spent(const struct budget *budget, uint64_t now);
+
 #endif
