@@ -446,6 +446,22 @@ async def the_wording_of_an_error_does_not_split_the_hosts():
 
 
 @case
+async def the_upgrade_admits_a_host_that_was_refused_for_its_wording():
+    async with running(released_4(), database) as hosts:
+        await hosts.write("CREATE TABLE t(n)")
+        await hosts.restart(1)
+        await hosts.stop(2)
+        hosts.machines[1].writer.explain = lambda error: "other words"
+        await hosts.refused("other words", "DELETE FROM u")
+        with check.assertRaisesRegex(paxos.Stopped, "the storage differs"):
+            await hosts.start(2)
+            await asyncio.wait_for(hosts.tasks.pop(2), 30)
+        await hosts.ask(1, upgrade=True)
+        await hosts.start(2)
+        await hosts.write("SELECT 1", node=2)
+
+
+@case
 async def the_digest_is_the_same_in_every_version_of_python_and_sqlite():
     odd = ['CREATE TABLE "\U0001fa77"(a, b, c AS (b || 0), PRIMARY KEY(a COLLATE NOCASE DESC))'
            " WITHOUT ROWID", 'CREATE INDEX covering ON "\U0001fa77"(b)', 'SELECT "a" FROM missing',
