@@ -146,7 +146,12 @@ tier_redis-million() {
 }
 
 tier_redis-servers() {
-	local server newer status=0
+	local server early late newer status=0
+	if early=$(redis_program redis-7.2.4) && late=$(redis_program redis-7.2.11); then
+		tests/redis/run "patches $early $late" || status=1
+	else
+		[ $? = 77 ] && echo "ok - redis-7.2 # SKIP it cannot be installed on this machine" || status=1
+	fi
 	for server in redis-trixie valkey-trixie redis-newest valkey-newest; do
 		redis_tests_of $server || status=1
 	done

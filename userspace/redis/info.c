@@ -16,7 +16,6 @@
 #include "server/version.h"
 #include "migrate/import.h"
 #include "snapshot/guard.h"
-#include "snapshot/invalid.h"
 #include "snapshot/snapshot.h"
 #include "clients/waiting.h"
 
@@ -41,7 +40,7 @@ static void tell(struct redis_info *info, int crash)
 		return;
 	why = log_status(&status);
 	if (!why && !status.reason[0])
-		why = invalid_obstacle() ?: guard_reason() ?: import_reason();
+		why = away_reason() ?: guard_reason() ?: import_reason();
 	redis.info_section(info, "log");
 	redis.info_text(info, "state", away() ? "fetching-snapshot" : status.state);
 	info_message(info, "reason", why ? why : status.reason);

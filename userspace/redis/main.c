@@ -17,6 +17,7 @@
 #include "snapshot/guard.h"
 #include "server/call.h"
 #include "server/duplicate.h"
+#include "server/renamed.h"
 #include "server/version.h"
 #include "clients/client.h"
 #include "clients/command.h"
@@ -45,6 +46,7 @@
 #include "clients/request.h"
 #include "log/peers.h"
 #include "log/profile.h"
+#include "log/reached.h"
 #include "log/replay.h"
 #include "log/rules.h"
 #include "log/run.h"
@@ -139,7 +141,7 @@ static const char *conflict(struct redis_ctx *ctx)
 	int flags = redis.ctx_flags(ctx);
 
 	if (!*snapshot_file())
-		return "CONFIG must not be renamed: restrict it with an ACL instead";
+		return "dbfilename must not be empty: the log is trimmed only for a snapshot";
 	if (!snapshot_can_load())
 		return "DEBUG must not be renamed in this server version, because it loads the snapshots of other hosts: "
 		       "set enable-debug-command no instead";
@@ -243,7 +245,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	if (!parse(argv, argc, &options))
 		return refuse(ctx, USAGE);
 	call_open(ctx);
-	why = version_refusal(profile_allows) ?: conflict(ctx) ?: adopt_portable_file();
+	why = version_refusal(profile_allows) ?: renamed_check() ?: conflict(ctx) ?:
+	      adopt_portable_file();
 	if (!why)
 		why = log_open(options.group, &events) ?: write_open() ?: timer_open() ?:
 		      pipelines_open(ctx, options.pipelines,
@@ -260,6 +263,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	turn_open(ctx);
 	keys_open(ctx);
 	sessions_open(ctx);
+	reached_open();
 	open_commands();
 	if (snapshot_open(ctx))
 		return refuse(ctx, "cannot register the module's data type");

@@ -479,6 +479,34 @@ static void test_presence(void)
 	prints("-j status kv", EXIT_DONE, "\"safe_to_stop\":false");
 }
 
+static void test_fatal_entry(void)
+{
+	const struct ipc_claim crashed = {
+		.name = "redis", .slot = 60, .reported = true, .running_known = true,
+		.report = { .applied = 89, .error = "has not finished applying slot 90.2" },
+	};
+
+	begin("an entry that no server has applied");
+	group.claim[0] = crashed;
+	two->claim[0] = crashed;
+	three->claims = 0;
+	prints("status kv", EXIT_DONE, "skip-entry 90.2-100-");
+
+	scene = "an entry that a server may have applied";
+	strcpy(two->claim[0].report.error, "has not finished applying slot 90");
+	never_prints("status kv", "skip-entry");
+	prints("status kv", EXIT_DONE, "which node 2 may have acknowledged");
+
+	scene = "a restarted node without its server";
+	two->claim[0].reported = false;
+	never_prints("status kv", "skip-entry");
+
+	scene = "an unreachable host";
+	two->claim[0] = crashed;
+	two->health = PAXOS_HEALTH_UNREACHABLE;
+	never_prints("status kv", "skip-entry");
+}
+
 static void test_progress(void)
 {
 	begin("a stall without a reason");
@@ -610,6 +638,7 @@ int main(void)
 	test_replacement();
 	test_health();
 	test_presence();
+	test_fatal_entry();
 	test_progress();
 	test_restored();
 	test_machine();

@@ -67,12 +67,13 @@ propose_crash() {
 }
 
 both_crash() { comes_true 30 is_gone "$(pid_of 1)" && comes_true 30 is_gone "$(pid_of 2)"; }
-advised_skip() { px 3 status kv | grep -o 'skip-entry [0-9]*\.1-[0-9]*' | sort -u | grep .; }
+advised_skip() { px 3 status kv | grep -o 'skip-entry [0-9]*\.1-[0-9-]*' | sort -u | grep .; }
 crashed_again() { [ "$(grep -c 'crashed by signal' "/tmp/redis$1/log")" = 2 ]; } # node
 
 crash_is_named() {
-	propose_crash && both_crash && launch 1 && launch 2 && comes_true 30 crashed_again 1 &&
-		comes_true 30 crashed_again 2 && both_crash && comes_true 30 advised_skip
+	propose_crash && propose_crash && propose_crash && both_crash && launch 1 && launch 2 &&
+		comes_true 30 crashed_again 1 && comes_true 30 crashed_again 2 && both_crash &&
+		comes_true 30 advised_skip
 }
 
 typo_is_refused() {

@@ -10,6 +10,7 @@
 #				Debian 13's servers, from a chroot (tests/lab/chroot.sh)
 #	server.sh redis-newest, valkey-newest
 #				the newest supported servers, without tests
+#	server.sh redis-7.2.N	that release, without tests
 #
 # The directory contains `runtest` and `tests` from the source package, and runnable programs in `src`.
 # The exit status is 77 if the mirror lacks a source package, or if micromamba is missing.
@@ -104,6 +105,8 @@ redis-trixie | valkey-trixie)
 	cached "$1-${key:0:16}" make_of trixie "$package" "$chroot" ;;
 redis-newest)
 	cached redis-conda-8.8.0 make_newest redis 8.8.0 ;;
+redis-7.2.*)
+	cached "redis-conda-${1#*-}" make_newest redis "${1#*-}" ;;
 valkey-newest)
 	cached valkey-conda-9.1.0 make_newest valkey 9.1.0 ;;
 *)

@@ -12,7 +12,7 @@
 #define SKIP_SCRIPT "skip-script"
 
 struct skip_value {
-	char text[sizeof("18446744073709551615.4294967295-9999")];
+	char text[sizeof("18446744073709551615.4294967295-18446744073709551615-9999")];
 };
 
 /* A prime modulus detects every wrong character, and every swap of two adjacent ones. */
@@ -23,16 +23,24 @@ static inline unsigned int skip_checksum(unsigned int sum, const char *text)
 	return sum;
 }
 
-/* The value SLOT.N-CHECK for the argument @name. */
-static inline struct skip_value skip_value(const char *name, unsigned long long slot,
-					   unsigned int number)
+/* The value SLOT.N-LAST-CHECK for the argument @name, or SLOT.N-CHECK if @last is 0. */
+static inline struct skip_value skip_range(const char *name, unsigned long long slot,
+					   unsigned int number, unsigned long long last)
 {
 	struct skip_value value;
 	int length = snprintf(value.text, sizeof(value.text), "%llu.%u", slot, number);
 
+	if (last)
+		length += snprintf(value.text + length, sizeof(value.text) - length, "-%llu", last);
 	snprintf(value.text + length, sizeof(value.text) - length, "-%04u",
 		 skip_checksum(skip_checksum(0, name), value.text));
 	return value;
+}
+
+static inline struct skip_value skip_value(const char *name, unsigned long long slot,
+					   unsigned int number)
+{
+	return skip_range(name, slot, number, 0);
 }
 
 #endif

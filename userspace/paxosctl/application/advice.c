@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../../lib/health.h"
 #include "../../lib/log/reporter.h"
 #include "../../lib/log/skip.h"
 #include "../status/why.h"
@@ -20,25 +21,54 @@ static bool needs_snapshot(const struct application *app)
 	return false;
 }
 
-/* An entry may be skipped only if no host has applied it, and so none has acknowledged it. */
-static void advise_entry(json_t *list, const struct application *app, const struct replica *failed)
+static bool is_past(const struct replica *replica, uint64_t slot)
 {
-	const char *error = failed->claim->report.error;
-	uint32_t value = reporter_unfinished_value(error);
-	uint64_t slot = reporter_slot(error);
+	return replica->claim &&
+	       (replica->claim->report.applied >= slot || replica->claim->slot >= slot);
+}
+
+/* A server names an operation of @slot only if it knows that its host never applied that slot. */
+static uint32_t unapplied_operation(const struct replica *replica, uint64_t slot)
+{
+	const char *error = replica->up ? replica_error(replica) : NULL;
+
+	return error && reporter_slot(error) == slot ? reporter_unfinished_value(error) : 0;
+}
+
+/*
+ * An entry may be skipped only if no host has applied it, and so none has acknowledged it.  That
+ * then holds for the rest of the log too, which may have more copies of the request.
+ */
+static void advise_entry(json_t *list, const struct ipc_status *status,
+			 const struct application *app, const struct replica *failed)
+{
+	uint64_t slot = reporter_slot(replica_error(failed)), last = health_log_end(status);
+	const struct replica *doubtful = NULL;
+	uint32_t first = UINT32_MAX;
 
 	for (const struct replica *replica = app->replica; replica->node; replica++) {
-		if (!replica->claim ||
-		    (replica->claim->report.applied < slot && replica->claim->slot < slot))
-			continue;
-		say(list, "Redis on node %u has stopped in entry %" PRIu64 ".%" PRIu32
-		    ", but node %u is past it: give it the same server, memory and skip-entry arguments as that host, and start it",
-		    failed->node, slot, value, replica->node);
-		return;
+		uint32_t operation = unapplied_operation(replica, slot);
+
+		if (is_past(replica, slot)) {
+			say(list, "Redis on node %u has stopped in slot %" PRIu64
+			    ", but node %u is past it: give it the same server, memory and skip-entry arguments as that host, and start it",
+			    failed->node, slot, replica->node);
+			return;
+		}
+		if (operation)
+			first = operation < first ? operation : first;
+		else if (!replica->known || replica->claim)
+			doubtful = replica;
 	}
-	say(list, "Redis on node %u has stopped in entry %" PRIu64 ".%" PRIu32
-	    ": only if every server crashes there at each start, add the module argument \"%s %s\" on all hosts, and start the servers",
-	    failed->node, slot, value, SKIP_ENTRY, skip_value(SKIP_ENTRY, slot, value).text);
+	if (doubtful)
+		say(list, "Redis on node %u has stopped in slot %" PRIu64
+		    ", which node %u may have acknowledged: start every node and server, with the version and at least the memory that it had; see RECOVERY in paxos-redis(7)",
+		    failed->node, slot, doubtful->node);
+	else
+		say(list, "Redis on node %u has stopped in entry %" PRIu64 ".%" PRIu32
+		    ": only if every server crashes there at each start, stop the clients, add the same module argument \"%s %s\" on all hosts, and start the servers",
+		    failed->node, slot, first, SKIP_ENTRY,
+		    skip_range(SKIP_ENTRY, slot, first, last > slot ? last : slot).text);
 }
 
 static void advise_replica(json_t *list, const struct ipc_status *status,
@@ -46,9 +76,9 @@ static void advise_replica(json_t *list, const struct ipc_status *status,
 {
 	const char *error = replica_error(replica);
 
-	if (replica->condition == CONDITION_FAILED && !strcmp(app->name, "redis") &&
-	    reporter_unfinished_value(replica->claim->report.error))
-		advise_entry(list, app, replica);
+	if (replica->condition == CONDITION_FAILED && !strcmp(app->name, "redis") && error &&
+	    reporter_slot(error) && !strstr(error, REPORTER_FAILED))
+		advise_entry(list, status, app, replica);
 	else if (replica->condition == CONDITION_FAILED && !replica->claim->running_known)
 		say(list, "application '%s' on node %u has failed or is busy (%s): only if its process has exited, correct the cause and start it, but do not delete its directory",
 		    app->name, replica->node, error ?: "see its log");

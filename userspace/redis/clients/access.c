@@ -27,6 +27,7 @@
 #define SLOT_RULE "+paxos.slot"
 #define LUA_USER "paxos-lua"
 #define CANNOT_PARSE "paxos: denying all commands to a script: cannot parse the ACL rules \"%s\""
+#define SPARE_USERS 15
 #define SETTLE_MS 10
 #define PADDED_WORDS 16		/* more than any command requires */
 
@@ -47,15 +48,15 @@ static struct {
 
 /* Whom scripts run for; NULL: they may do all. */
 static struct redis_user *limited;
-/* The one before, since the same often comes again. */
-static struct {
+/* The last such user, and the earlier ones, newest first.  Making one takes about a millisecond. */
+static struct script_user {
 	struct redis_user *user;
 	struct bytes rules;
 	struct bytes known;	/* @rules without those for unknown commands, and with a NUL */
 	char unknown[64];	/* a rule that this server cannot interpret, or empty */
 	bool unparsed;		/* the rules are invalid as a whole */
 	struct redis_user *runner;	/* may also run what the module substitutes; or NULL */
-} made;
+} made, spare[SPARE_USERS];
 
 /* Redis's own error for the last denial, or empty. */
 static char denial[128];
@@ -322,7 +323,6 @@ static void make_user(void)
 	made.runner = NULL;
 	made.unknown[0] = '\0';
 	made.unparsed = false;
-	cache.has_lua_user = false;
 	if (redis.set_user_rules(NULL, made.user, rules, NULL) == REDIS_OK)
 		return;
 	drop_unknown_commands(rules);
@@ -336,6 +336,26 @@ static void make_user(void)
 void access_refresh(void)
 {
 	made.rules.size = 0;
+	for (int i = 0; i < SPARE_USERS; i++)
+		spare[i].rules.size = 0;
+}
+
+static bool has_rules(const struct script_user *user, const char *rules, size_t size)
+{
+	return size == user->rules.size && !memcmp(rules, user->rules.at, size);
+}
+
+/* Moves the user with these rules to @made.  False if it has to move the oldest one instead. */
+static bool recall_user(const char *rules, size_t size)
+{
+	for (int i = 0; i < SPARE_USERS && !has_rules(&made, rules, size); i++) {
+		struct script_user older = spare[i];
+
+		spare[i] = made;
+		made = older;
+		cache.has_lua_user = false;
+	}
+	return has_rules(&made, rules, size);
 }
 
 void access_limit(const char *rules, size_t size)
@@ -343,7 +363,7 @@ void access_limit(const char *rules, size_t size)
 	limited = NULL;
 	if (!size)
 		return;
-	if (size != made.rules.size || memcmp(rules, made.rules.at, size)) {
+	if (!recall_user(rules, size)) {
 		made.rules.size = 0;
 		bytes_put(&made.rules, rules, size);
 		made.known.size = 0;

@@ -6,12 +6,12 @@
  * of other modules, the server's own read and write flags decide.
  */
 #include <ctype.h>
-#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
 #include "../server/call.h"
+#include "../server/renamed.h"
 #include "command.h"
 #include "../commands/script.h"
 #include "../commands/verdicts.h"
@@ -212,21 +212,6 @@ void command_list_unreviewed(struct bytes *list)
 	}
 }
 
-/* COMMAND lists a renamed command under its original name. */
-static bool is_renamed(const char *name, size_t size)
-{
-	struct redis_string *word = redis.string(NULL, name, size);
-	int count, *keys;
-	bool renamed;
-
-	errno = 0;
-	keys = redis.command_keys(call_ctx, &word, 1, &count, NULL);
-	renamed = !keys && errno == ENOENT;
-	redis.free(keys);
-	redis.free_string(NULL, word);
-	return renamed;
-}
-
 static void classify(struct command *command, struct redis_reply *from)
 {
 	if (command->verdict)
@@ -249,7 +234,8 @@ static void take_command(struct redis_reply *from)
 
 	if (command ? !command->absent : size > 6 && !memcmp(name, "paxos.", 6))
 		return;
-	if (size >= sizeof(command->name) || is_renamed(name, size)) {
+	/* COMMAND lists a renamed command under its original name. */
+	if (size >= sizeof(command->name) || renamed_is(name, size)) {
 		hidden_writes |= has_flag_or_part(from, "write") ||
 				 (command && command->verdict &&
 				  command->verdict->class >= COMMAND_WRITE);
@@ -263,6 +249,7 @@ static void take_command(struct redis_reply *from)
 	command->words = redis.reply_integer(redis.reply_element(from, 1));
 	command->admin = has_flag_or_part(from, "admin");
 	command->not_in_scripts = has_flag_or_part(from, "noscript");
+	command->readonly = reply_has(flags, "readonly");
 	command->grows = reply_has(flags, "denyoom");
 	command->differs = reply_has(tips, "nondeterministic_output") ||
 			   names_find(RULES_1_DIFFER, strlen(RULES_1_DIFFER), name, size);

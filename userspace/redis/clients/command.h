@@ -29,6 +29,7 @@ struct command {
 	const char *why;	/* it is refused */
 	int words;		/* that it has; fewer than none: it may have more */
 	bool admin;		/* it is about the server, not about data */
+	bool readonly;		/* Redis tracks its keys, even if it is logged, like PFCOUNT */
 	bool grows;		/* it is refused when memory is short */
 	bool not_in_scripts;	/* Redis refuses it there */
 	bool runs_others;	/* a script: with the rights of who asks for it */

@@ -97,7 +97,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		bytes_free(&operation);
 		return REDIS_OK;
 	}
-	client->tracked = command->runs_others && tracking_is_deferred(ctx);
+	client->tracked = (command->runs_others || command->readonly) && tracking_is_deferred(ctx);
 	if (command->waits_for && argc > 2)
 		waiting_begin(client, command, argv, argc, &operation);
 	write_add(client, &operation);

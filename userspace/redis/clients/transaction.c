@@ -315,7 +315,8 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 		return REDIS_OK;
 	}
 	entry_pack(ctx, argv, argc, &session->asked);
-	if (session->tracks && (command->class == COMMAND_READ || command->runs_others))
+	if (session->tracks &&
+	    (command->class == COMMAND_READ || command->readonly || command->runs_others))
 		tracking_collect(&session->read_keys, argv, argc);
 	session->queued.needs_ttls |= alike_needs_ttls(command, argv, argc);
 	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);

@@ -18,7 +18,7 @@
 #include "index.h"
 
 #define INDEXES_MAX 64
-#define BYTES_MAX (128 << 20)	/* of all cached indexes */
+#define BYTES_MAX (128 << 20)	/* of all cached indexes but the largest */
 #define ALLOCATION_BYTES 16	/* the allocator's overhead */
 #define IDLE_MS 60000		/* unused indexes last for one to two such periods */
 
@@ -60,19 +60,24 @@ static void discard(struct index **link)
 	index_free(index);
 }
 
-/* Discards the indexes that exceed the limits. */
+/* Discards the indexes that exceed the limits, but never the one that takes longest to rebuild. */
 static void enforce_limits(void)
 {
-	struct index **link = &cached;
-	size_t count = 0, bytes = 0;
+	struct index **link = &cached, *largest = cached;
+	size_t count = 1, bytes = 0;
 
+	for (struct index *index = cached; index; index = index->next)
+		if (index->bytes > largest->bytes)
+			largest = index;
 	while (*link) {
-		if (count == INDEXES_MAX || bytes + (*link)->bytes > BYTES_MAX) {
-			discard(link);
-			continue;
+		if (*link != largest) {
+			if (count == INDEXES_MAX || bytes + (*link)->bytes > BYTES_MAX) {
+				discard(link);
+				continue;
+			}
+			count++;
+			bytes += (*link)->bytes;
 		}
-		count++;
-		bytes += (*link)->bytes;
 		link = &(*link)->next;
 	}
 }
@@ -289,7 +294,7 @@ static void announce(struct redis_filter *filter, int key)
 		index->announced = has_key(index, redis.filter_get(filter, key));
 		if (!index->announced)
 			continue;
-		for (int i = key + 1; i < count && index->bytes <= BYTES_MAX; i++)
+		for (int i = key + 1; i < count; i++)
 			add_string(index, redis.filter_get(filter, i));
 	}
 	enforce_limits();

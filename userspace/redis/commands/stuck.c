@@ -5,6 +5,7 @@
  * administrator restarts every server with an argument that makes it skip that position.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../../lib/log/skip.h"
@@ -20,6 +21,7 @@ struct position {
 	enum stuck_unit unit;
 	unsigned long long slot;
 	unsigned int number;	/* counted from 1 in each slot */
+	unsigned long long last;	/* a range ends with this slot; 0: it is no range */
 };
 
 static struct {
@@ -37,7 +39,10 @@ static bool parse(const char *name, const char *text, struct position *position)
 	/* Version 0.3.0 has this argument without check digits. */
 	if (position->unit == STUCK_SCRIPT && !text[length])
 		return !text[strspn(text, "0123456789.")];
-	return !strcmp(text, skip_value(name, position->slot, position->number).text);
+	if (position->unit == STUCK_OPERATION && text[length] && strchr(text + length + 1, '-'))
+		position->last = strtoull(text + length + 1, NULL, 10);
+	return !strcmp(text,
+		       skip_range(name, position->slot, position->number, position->last).text);
 }
 
 bool stuck_skip(enum stuck_unit unit, const char *text)
@@ -62,10 +67,14 @@ static uint32_t next_skip(enum stuck_unit unit, uint32_t number)
 {
 	uint32_t next = UINT32_MAX;
 
-	for (const struct position *skip = stuck.skip; skip < stuck.skip + stuck.skips; skip++)
-		if (skip->unit == unit && skip->slot == run.slot && skip->number >= number &&
-		    skip->number < next)
-			next = skip->number;
+	for (const struct position *skip = stuck.skip; skip < stuck.skip + stuck.skips; skip++) {
+		if (skip->unit != unit || run.slot < skip->slot)
+			continue;
+		if (run.slot == skip->slot && skip->number >= number)
+			next = skip->number < next ? skip->number : next;
+		else if (run.slot <= skip->last)
+			return number;
+	}
 	return next;
 }
 

@@ -18,10 +18,12 @@
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../server/timer.h"
+#include "../server/version.h"
 #include "../snapshot/away.h"
 #include "../snapshot/extra.h"
 #include "../snapshot/guard.h"
 #include "check.h"
+#include "pedigree.h"
 #include "results.h"
 #include "sample.h"
 #include "vote.h"
@@ -37,7 +39,7 @@ enum {
 /* The digest of the results since the last check.  It is the same on all hosts. */
 static struct {
 	uint64_t digest;
-	bool unknown;		/* a snapshot of another server version has interrupted it */
+	bool unknown;		/* a snapshot of another server series has interrupted it */
 } results;
 
 static struct {
@@ -138,14 +140,19 @@ static void save(struct bytes *bytes)
 {
 	bytes_put_u32(bytes, results.unknown ? 0 : redis.server_version());
 	bytes_put_u64(bytes, results.digest);
+	pedigree_save(bytes);
+	vote_save(bytes);
 }
 
 static void load(struct reader *reader)
 {
-	results.unknown = read_u32(reader) != (uint32_t)redis.server_version();
+	uint32_t version = read_u32(reader);
+
+	results.unknown = !version_is_comparable(version);
 	results.digest = read_u64(reader);
 	schedule.leading = false;
-	vote_forget();
+	pedigree_load(reader, version);
+	vote_load(reader);
 }
 
 void check_open(uint64_t interval_ms)

@@ -4,8 +4,9 @@
  * theirs.  Any difference raises an alert.  A host replaces its data only if more than half of the
  * voters, and more hosts than side with it, agree on other digests.
  *
- * Server versions format numbers differently, so only hosts with the same version are compared.
- * While versions differ, a majority may merely share a version, so nothing is repaired.
+ * Release series format numbers differently, so only hosts of one series are compared.  A majority
+ * may merely share a patch release, or have shared one.  So nothing is repaired while versions
+ * differ, and afterwards only from a host with the same pedigree.
  *
  * Each host reports its digests of the last disputed check to the group, until its data is
  * replaced.  paxosctl compares those reports, so it shows a difference that nothing has repaired.
@@ -20,13 +21,15 @@
 #include "../log/switch.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/version.h"
 #include "../snapshot/away.h"
 #include "../snapshot/invalid.h"
+#include "pedigree.h"
 #include "results.h"
 #include "vote.h"
 
 #define MAGIC 0x31445850	/* "PXD1" */
-#define MESSAGE_BYTES 36
+#define MESSAGE_BYTES 44
 #define ROUNDS 32		/* checks that a lagging host can still compare */
 #define REPEATS 3
 #define ALERT_MS 60000		/* between warnings in the server's log */
@@ -38,6 +41,7 @@ enum {
 
 struct vote {
 	uint16_t node;
+	struct pedigree pedigree;
 	struct digests digests;
 };
 
@@ -56,13 +60,14 @@ static struct {
 	struct round round[ROUNDS];
 	unsigned int last;
 	struct dispute dispute;
+	bool lasting;		/* versions may have caused it, so it is saved with the data */
 } poll;
 
 static struct {
 	uint64_t confirmed, disputed, repairs;
 	uint64_t confirmed_slot;
 	int64_t alert_ms;
-	char text[128];
+	char text[192];
 } report;
 
 static bool agree(const struct digests *a, const struct digests *b)
@@ -79,7 +84,8 @@ static void send_vote(const struct round *round, uint16_t node)
 	at = write_u32(at, (node ? 0 : FLAG_ASKS) | (round->own.has_results ? FLAG_RESULTS : 0));
 	at = write_u64(at, round->token);
 	at = write_u64(at, round->own.data);
-	write_u64(at, round->own.results);
+	at = write_u64(at, round->own.results);
+	write_u64(at, pedigree_own().earlier);
 	peers_send(node, message, sizeof(message));
 }
 
@@ -98,9 +104,23 @@ void vote_repeat(void)
 		send_vote(round, 0);
 }
 
-void vote_forget(void)
+static void forget(void)
 {
 	memset(&poll, 0, sizeof(poll));
+}
+
+void vote_save(struct bytes *bytes)
+{
+	bytes_put_u64(bytes, poll.lasting ? poll.dispute.slot : 0);
+	bytes_put_u64(bytes, poll.lasting ? poll.dispute.digest : 0);
+}
+
+void vote_load(struct reader *reader)
+{
+	forget();
+	poll.dispute.slot = read_u64(reader);
+	poll.dispute.digest = read_u64(reader);
+	poll.lasting = poll.dispute.slot;
 }
 
 struct dispute vote_dispute(void)
@@ -110,11 +130,14 @@ struct dispute vote_dispute(void)
 
 static void alert(struct round *round, const struct vote *vote)
 {
+	bool shared = pedigree_is_shared(vote->pedigree);
 	int64_t now = clock_steady_ms();
 
-	snprintf(report.text, sizeof(report.text), "%s from those of node %u at slot %llu",
+	snprintf(report.text, sizeof(report.text), "%s from those of node %u at slot %llu%s",
 		 vote->digests.data == round->own.data ? "results differ" : "keys differ",
-		 vote->node, (unsigned long long)round->slot);
+		 vote->node, (unsigned long long)round->slot,
+		 shared ? "" : "; server versions may be the cause: see DIVERGENCE in paxos-redis(7)");
+	poll.lasting |= !shared;
 	report.disputed += !round->disputed;
 	round->disputed = true;
 	if (round->own.has_results && round->slot > poll.dispute.slot)
@@ -137,7 +160,7 @@ static bool supports(const struct digests *vote, const struct digests *digests,
 static void replace(uint64_t slot, const char *trusted)
 {
 	report.repairs++;
-	vote_forget();
+	forget();
 	away_replace("this host's data has diverged", slot, trusted);
 	switch_announce();
 }
@@ -147,8 +170,11 @@ static void repair(const struct round *round, const struct digests *majority)
 	char trusted[INVALID_NODES_BYTES] = "", *end = trusted;
 
 	for (unsigned int i = 0; i < round->votes; i++)
-		if (supports(&round->vote[i].digests, majority, &round->own))
+		if (supports(&round->vote[i].digests, majority, &round->own) &&
+		    pedigree_is_shared(round->vote[i].pedigree))
 			end += sprintf(end, " %u ", round->vote[i].node);
+	if (!trusted[0])
+		return;
 	redis.log(NULL, "warning",
 		  "paxos: divergence: this host differs from the majority at slot %llu; replacing its data",
 		  (unsigned long long)round->slot);
@@ -207,8 +233,9 @@ static void on_vote(uint16_t node, const void *message, size_t size)
 	if (reader.bad || !token)
 		return;
 	switch_note_version(node, version);
-	if (version != (uint32_t)redis.server_version())
+	if (!version_is_comparable(version))
 		return;
+	vote.pedigree = (struct pedigree){ version, read_u64(&reader) };
 	for (struct round *round = poll.round; round < poll.round + ROUNDS; round++) {
 		if (round->token != token)
 			continue;

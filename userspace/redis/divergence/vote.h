@@ -4,6 +4,7 @@
 #define PAXOS_REDIS_VOTE_H
 
 #include "../server/api.h"
+#include "../server/bytes.h"
 
 struct digests {
 	uint64_t data;
@@ -21,8 +22,9 @@ void vote_open(void);
 void vote_cast(uint64_t token, const struct digests *digests);
 /* Asks again about the last check, if it is undecided. */
 void vote_repeat(void);
+void vote_save(struct bytes *bytes);
 /* The data was replaced, so this host's votes are void. */
-void vote_forget(void);
+void vote_load(struct reader *reader);
 /* The last check of the current data in which another host differed. */
 struct dispute vote_dispute(void);
 void vote_info(struct redis_info *info);

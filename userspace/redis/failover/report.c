@@ -9,6 +9,7 @@
 #include "../clients/input.h"
 #include "../divergence/vote.h"
 #include "../log/log.h"
+#include "../log/reached.h"
 #include "../log/rules.h"
 #include "../log/run.h"
 #include "../server/timer.h"
@@ -40,17 +41,27 @@ void report_update(void)
 	};
 
 	why = offer_problem() ?: why ?: find_warning();
+	/* In a restart loop, the report keeps naming the fatal entry during each long load. */
+	if (!started && reporter.inherited[0])
+		why = NULL;
 	snprintf(report.error, sizeof(report.error), "%s", why ?: "");
 	reporter_update(&reporter, &report, now_us());
 }
 
+/* paxosctl may advise skipping an operation that a report names. */
 void report_applying(uint64_t slot, uint32_t operation)
 {
-	reporter_applying(&reporter, slot, operation);
+	if (!reporter.suspect)
+		return;
+	if (operation)
+		reached_suspect(slot, operation);
+	if (!operation || slot > reached_slot())
+		reporter_applying(&reporter, slot, operation);
 }
 
 void report_applied(void)
 {
+	reached_note(run.slot);
 	if (reporter_slot(reporter.sent.error) == run.slot)
 		report_update();
 }
@@ -64,6 +75,8 @@ void report_fatal(uint64_t applied, const char *why)
 /* A load that fails is reported by trial.c. */
 static void on_exit_of_server(void)
 {
+	if (getpid() == server)
+		reached_close();
 	if (away())
 		return;
 	report_fatal(run.slot, started ? REPORTER_CLOSED :

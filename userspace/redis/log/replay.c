@@ -12,6 +12,7 @@
 #include "../server/call.h"
 #include "../server/timer.h"
 #include "log.h"
+#include "reached.h"
 #include "replay.h"
 #include "run.h"
 
@@ -42,6 +43,8 @@ bool replay_refuses(struct redis_filter *filter)
 void replay_begin(bool own)
 {
 	if (own && run.slot > replay.executed) {
+		if (!replay.known)
+			reached_limit(run.slot - 1);
 		replay.through = 0;
 		replay.known = true;
 	}
@@ -66,8 +69,10 @@ static void find_end(struct redis_ctx *ctx, void *user)
 
 	if (readable)
 		replay.through = status.chosen;
-	if (readable && status.ready)
-		replay.known = log_end(&replay.through);
+	if (readable && status.ready && log_end(&replay.through)) {
+		replay.known = true;
+		reached_limit(replay.through);
+	}
 	if (!replay.known)
 		timer_start(readable && status.ready ? RETRY_MS : LOOK_MS, find_end, NULL);
 }

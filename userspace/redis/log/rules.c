@@ -85,8 +85,10 @@ bool rules_finalized(void)
 
 static uint32_t flags_of(unsigned int version)
 {
+	uint32_t series = version_series_in(version, version_series());
+
 	return (version >= 2 ? OPERATION_RULES_2 : 0) | (version >= 3 ? OPERATION_RULES_3 : 0) |
-	       (version >= 4 ? OPERATION_RULES_4 | version_series() << OPERATION_SERIES_SHIFT : 0) |
+	       (version >= 4 ? OPERATION_RULES_4 | series << OPERATION_SERIES_SHIFT : 0) |
 	       (version >= 5 ? OPERATION_RULES_5 : 0);
 }
 
@@ -219,10 +221,10 @@ const char *rules_warning(void)
 
 static const char *find_danger(void)
 {
-	unsigned int other = switch_node_of_other_series(false), silent;
+	unsigned int other = switch_node_of_other_series(RULES_NEWEST, false), silent;
 	struct log_status status;
 
-	if (rules.version < 4 && other)
+	if (other && (rules.version < 4 || !switch_node_of_other_series(rules.version, false)))
 		return formatted("node %u has another server series, so the hosts can diverge: install the same one on all hosts, then run PAXOS.FINALIZE 4",
 				 other);
 	if (rules.stage != STAGE_NEW || clock_steady_ms() < warning.due_ms || log_status(&status))
@@ -284,10 +286,10 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 		return answer_errorf(ctx,
 				     "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
 				     census.silent);
-	if (version >= 4 && rules.version < 4 && switch_node_of_other_series(true))
+	if (version >= 4 && version > rules.version && switch_node_of_other_series(version, true))
 		return answer_errorf(ctx,
 				     "ERR paxos: node %u has another server series, and would stop serving: install the same one on all hosts first",
-				     switch_node_of_other_series(true));
+				     switch_node_of_other_series(version, true));
 	bytes_put_u32(&operation, OPERATION_COMMAND | flags_of(version));
 	bytes_put_u32(&operation, 0);
 	entry_put_command(&operation, 0, argv, 1);

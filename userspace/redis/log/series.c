@@ -8,6 +8,9 @@
  * server of another series stops before the first operation that is not skipped, and continues only
  * from a snapshot that was saved after a switch to its own.
  *
+ * Rules 4 have one name for both series of Redis 7.2.  In such a group, the first operation of
+ * rules 5 selects one of them.
+ *
  * Any server can execute a switch, so a switch can be undone until the new series has written.
  *
  * The proposer of a forced switch has executed entries of another series.  Its data is then the
@@ -21,6 +24,7 @@
 #include "../snapshot/away.h"
 #include "../snapshot/extra.h"
 #include "entry.h"
+#include "rules.h"
 #include "run.h"
 #include "series.h"
 #include "switch.h"
@@ -52,10 +56,22 @@ struct change {
 	uint64_t token;		/* 0 unless it is forced */
 };
 
-/* An operation of earlier rules names none, and is for the group's. */
+/* An operation of earlier rules may name none, or two, and is then for the group's. */
 static uint32_t series_of(uint32_t operation)
 {
-	return operation >> OPERATION_SERIES_SHIFT ?: series.group;
+	uint32_t its = operation >> OPERATION_SERIES_SHIFT;
+
+	return !its || its == version_series_in(4, series.group) ? series.group : its;
+}
+
+static bool is_own(uint32_t its)
+{
+	return version_series_match(its, version_series());
+}
+
+static bool is_executed(uint32_t its)
+{
+	return !series.group || version_series_match(its, series.group);
 }
 
 static struct change read_change(uint32_t operation, struct reader *reader)
@@ -78,7 +94,8 @@ static bool takes_effect(const struct change *change)
 {
 	if (!change->to || (change->token && change->applied < series.since))
 		return false;
-	return change->from == series.group || change->applied >= series.written;
+	return version_series_match(change->from, series.group) ||
+	       change->applied >= series.written;
 }
 
 static struct obstacle obstacle_in(struct reader operation)
@@ -87,9 +104,7 @@ static struct obstacle obstacle_in(struct reader operation)
 	struct change change;
 
 	if ((word & OPERATION_KIND) != OPERATION_SWITCH) {
-		bool executed = its == series.group || !series.group;
-
-		if (executed && its != version_series() && !force.token)
+		if (!is_own(its) && is_executed(its) && !force.token)
 			return (struct obstacle){ .series = its };
 		return (struct obstacle){ 0 };
 	}
@@ -183,13 +198,15 @@ bool series_begin(uint32_t operation)
 {
 	uint32_t its = series_of(operation);
 
-	if (its && !series.group) {
+	if (switched == run.entries)
+		return false;
+	if (its != series.group) {
+		if (!is_executed(its))
+			return false;
 		series.group = its;
 		series.since = run.slot;
-	} else if (its != series.group || switched == run.entries) {
-		return false;
 	}
-	if (its && its != version_series() && !force.token)
+	if (its && !is_own(its) && !force.token)
 		run_stop("is for the server series %s", version_series_name(its).text);
 	series.written = run.slot;
 	return true;
@@ -200,7 +217,7 @@ void series_propose(struct client *client, uint32_t to)
 	struct bytes operation = { 0 };
 
 	bytes_put_u32(&operation, OPERATION_SWITCH);
-	bytes_put_u32(&operation, to);
+	bytes_put_u32(&operation, version_series_in(rules_version(), to));
 	bytes_put_u64(&operation, run_applied());
 	bytes_put_u64(&operation, force.token);
 	write_now(client, &operation);
@@ -239,9 +256,9 @@ const char *series_reason(void)
 
 	if (force.token)
 		return "this server is replaying the log for a forced switch";
-	if (!needed || (needed == version_series() && !series_stopped()))
+	if (!needed || (is_own(needed) && !series_stopped()))
 		return NULL;
-	if (needed == version_series())
+	if (is_own(needed))
 		return "this server needs a snapshot from the host that forced a switch";
 	snprintf(text, sizeof(text),
 		 "standby: the log is for %s, not %s: see UPGRADING in paxos-redis(7)",

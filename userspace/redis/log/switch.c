@@ -66,7 +66,8 @@ static struct member *member_of(uint16_t node)
 uint64_t switch_slot_after(uint64_t slot)
 {
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
-		if (runs(member) && member->group == version_series() && member->since > slot)
+		if (runs(member) && version_series_match(member->group, version_series()) &&
+		    member->since > slot)
 			return member->since;
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (runs(member) && trim_goal > slot && member->slot >= trim_goal &&
@@ -88,10 +89,13 @@ void switch_note_version(uint16_t node, uint32_t version)
 		};
 }
 
-unsigned int switch_node_of_other_series(bool running)
+unsigned int switch_node_of_other_series(unsigned int rules, bool running)
 {
+	uint32_t own = version_series_in(rules, version_series());
+
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
-		if ((running ? runs(member) : member->node) && member->series != version_series())
+		if ((running ? runs(member) : member->node) &&
+		    !version_series_match(member->series, own))
 			return member->node;
 	return 0;
 }
@@ -124,7 +128,7 @@ void switch_announce(void)
 	struct bytes message = { 0 };
 
 	bytes_put_u32(&message, MAGIC);
-	bytes_put_u32(&message, version_series());
+	bytes_put_u32(&message, version_series_in(4, version_series()));
 	bytes_put_u32(&message, redis.server_version());
 	bytes_put_u32(&message, version_of_server());
 	bytes_put_u32(&message, usable ? series.group : 0);
@@ -144,6 +148,7 @@ static void on_announcement(uint16_t node, const void *message, size_t size)
 	read_u32(&reader);
 	heard.series = read_u32(&reader);
 	heard.version = read_u32(&reader);
+	heard.series = version_series_refine(heard.series, heard.version);
 	heard.rdb_version = read_u32(&reader);
 	heard.group = read_u32(&reader);
 	heard.since = read_u64(&reader);
@@ -217,6 +222,9 @@ static int hand_over(struct redis_ctx *ctx, const struct redis_string *name)
 	if (!target)
 		return redis.answer_error(ctx,
 					  "ERR paxos: no running host has that series: upgrade one first, and see paxos_server_series in its INFO paxos");
+	if (version_series_match(target->series, series.group))
+		return redis.answer_error(ctx,
+					  "ERR paxos: before rules 5, both series of Redis 7.2 execute the log: see UPGRADING in paxos-redis(7)");
 	if (!version_is_readable(version_of_server(), target->rdb_version))
 		return answer_errorf(ctx,
 				     "ERR paxos: the server on node %u cannot load RDB version %u, in which this server saves",
@@ -238,7 +246,7 @@ static int take_over(struct redis_ctx *ctx, bool force)
 	}
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (runs(member) && (member->slot > run.slot ||
-				     (member->group && member->series == member->group &&
+				     (version_series_match(member->series, member->group) &&
 				      member->slot == run.slot)))
 			return answer_errorf(ctx,
 					     "ERR paxos: this host lacks later writes: run the command on node %u",

@@ -8,7 +8,6 @@
 #define FOOTER_BYTES 10		/* of a payload: the RDB version and a checksum */
 #define LAST_SHARED 11		/* after this one, the formats of Redis and Valkey differ */
 #define FIRST_VALKEY 80
-#define SERIES_VALKEY 0x8000
 
 /* Before raising these, review the server's new commands, RDB types and internal functions. */
 #define NEWEST_REDIS VERSION(8, 8, 255)
@@ -19,14 +18,31 @@ bool version_is_supported(void)
 	return redis.server_version() <= (redis.valkey ? NEWEST_VALKEY : NEWEST_REDIS);
 }
 
+bool version_is_comparable(uint32_t version)
+{
+	return version >> 8 == (uint32_t)redis.server_version() >> 8;
+}
+
+/* Redis 7.2.0 to 7.2.4 pass Lua's 100000000 to a command as "1e+8" (redis#13115). */
+uint32_t version_series_refine(uint32_t series, uint32_t version)
+{
+	if (series != VERSION(7, 2, 0) >> 8)
+		return series;
+	return series | (version < VERSION(7, 2, 5) ? SERIES_EARLY : SERIES_LATE);
+}
+
 uint32_t version_series_of(uint32_t version)
 {
-	return (redis.valkey ? SERIES_VALKEY : 0) | version >> 8;
+	return version_series_refine((redis.valkey ? SERIES_VALKEY : 0) | version >> 8, version);
 }
 
 uint32_t version_series(void)
 {
-	return version_series_of(redis.server_version());
+	static uint32_t own;
+
+	if (!own)
+		own = version_series_of(redis.server_version());
+	return own;
 }
 
 struct series_name version_series_name(uint32_t series)
@@ -34,9 +50,9 @@ struct series_name version_series_name(uint32_t series)
 	struct series_name name = { "" };
 
 	if (series)
-		snprintf(name.text, sizeof(name.text), "%s-%u.%u",
-			 series & SERIES_VALKEY ? "valkey" : "redis", series >> 8 & 0x7f,
-			 series & 0xff);
+		snprintf(name.text, sizeof(name.text), "%s-%u.%u%s",
+			 series & SERIES_VALKEY ? "valkey" : "redis", series >> 8 & 0x1f,
+			 series & 0xff, series & SERIES_EARLY ? "-early" : "");
 	return name;
 }
 
