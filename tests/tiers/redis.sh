@@ -45,7 +45,7 @@ redis_selftests() { # size, timeout, parts, guest's options...
 tier_redis() {
 	tests/redis/run "suite --quick" scripts clocks migration transfers identity failover admin \
 		backups cases countdown pipelines divergence convert expiry refusals reports \
-		subscribers states differential rules restarts verdicts versions watch blocking \
+		demand subscribers states differential rules restarts verdicts versions watch blocking \
 		batches caching permissions skew switch
 }
 

@@ -16,6 +16,7 @@
 #include "../log/rules.h"
 #include "../server/call.h"
 #include "../server/caller.h"
+#include "../snapshot/demand.h"
 #include "../snapshot/guard.h"
 #include "export.h"
 #include "import.h"
@@ -61,6 +62,11 @@ static bool is_replica(const struct session *session)
 	return session && session->handshake == HANDSHAKE_REPLICA;
 }
 
+static bool is_peer(const struct session *session)
+{
+	return session && session->handshake == HANDSHAKE_EOF;
+}
+
 /* NULL, or why redis-cli gets the module's snapshot. */
 static const char *obstacle(void)
 {
@@ -84,6 +90,8 @@ static bool is_left_to_redis(struct redis_filter *filter)
 
 	if (!guard_verified() || (session && session->open) || is_replica(session))
 		return false;
+	if (is_peer(session))
+		return demand_admits_sync();
 	if (!session || session->handshake != HANDSHAKE_EXPORT)
 		return true;
 	if (import_reason())
@@ -106,6 +114,8 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return redis.answer_error(ctx, "ERR paxos: sync is not allowed: " GUARD_UNVERIFIED);
 	if (import_reason())
 		return redis.answer_error(ctx, "TRYAGAIN paxos: " IMPORT_UNFINISHED);
+	if (is_peer(session))
+		return redis.answer_error(ctx, "TRYAGAIN paxos: snapshots were requested too often");
 	if (!can_stream || !session || session->handshake != HANDSHAKE_EXPORT)
 		return redis.answer_error(ctx,
 					  "ERR paxos: sync is not allowed: send it without the \"paxos\" prefix");

@@ -19,6 +19,7 @@
 #include "../server/call.h"
 #include "../server/timer.h"
 #include "away.h"
+#include "demand.h"
 #include "guard.h"
 #include "offer.h"
 #include "rdb.h"
@@ -55,6 +56,7 @@ void offer_withdraw(void)
 	snap_close(&offer.snap);
 	offer.sealed = false;
 	offer.sender.busy_us = 0;
+	demand_reset();
 }
 
 bool offer_serving(void)
@@ -119,6 +121,8 @@ static void prepare(struct redis_ctx *ctx)
 	} else if (now_us() >= offer.save_us && !(redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD)) {
 		offer.save_us = now_us() + SAVE_AGAIN_US;
 		offer.save_failed = saving_failed();
+		if (offer.save_failed)
+			demand_reset();
 		redis.log(ctx, "notice", "paxos: saving a snapshot for a peer");
 		redis.free_reply(call_plain(call_ctx, "BGSAVE", "E"));
 	}
@@ -194,12 +198,14 @@ static bool maintain(struct redis_ctx *ctx, const struct log_status *status)
 
 static void step(struct redis_ctx *ctx, void *user)
 {
+	uint64_t began_us = now_us();
 	struct log_status status;
 
 	offer.scheduled = (offer_serving() || now_us() < offer.wanted_us) && !log_check() &&
 			  !log_status(&status) && may_offer();
 	if (offer.scheduled) {
 		timer_start(maintain(ctx, &status) ? 0 : STEP_MS, step, user);
+		demand_charge(began_us);
 		return;
 	}
 	offer_withdraw();
@@ -209,13 +215,17 @@ static void step(struct redis_ctx *ctx, void *user)
 
 void offer_take(uint16_t node, const struct transfer_message *request)
 {
+	uint64_t began_us = now_us();
+	bool admitted = may_offer() && demand_admits(node, request);
 	const struct sender_stock stock = {
-		.snap = offer.sealed && may_offer() ? &offer.snap : NULL,
+		.snap = offer.sealed && admitted ? &offer.snap : NULL,
 		.first = offer.first,
-		.applied = may_offer() ? run.slot : 0,
+		.applied = admitted ? run.slot : 0,
 	};
 
 	sender_serve(&offer.sender, log_session(), &stock, node, request);
+	if (admitted)
+		demand_charge(began_us);
 	if (offer.sender.wanted && request->offset <= stock.applied) {
 		offer.wanted_us = now_us() + TRANSFER_STALL_US;
 		if (request->offset > offer.floor)
