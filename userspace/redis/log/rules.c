@@ -225,7 +225,7 @@ static const char *find_danger(void)
 	struct log_status status;
 
 	if (other && (rules.version < 4 || !switch_node_of_other_series(rules.version, false)))
-		return formatted("node %u has another server series, so the hosts can diverge: install the same one on all hosts, then run PAXOS.FINALIZE 4",
+		return formatted("node %u has another server series, so the hosts can diverge: install the same one on all hosts, then run PAXOS.FINALIZE 5",
 				 other);
 	if (rules.stage != STAGE_NEW || clock_steady_ms() < warning.due_ms || log_status(&status))
 		return "";

@@ -15,7 +15,7 @@ void switch_announce(void);
 uint64_t switch_slot_after(uint64_t slot);
 /* Modules that announce nothing reveal their server's version number in divergence checks. */
 void switch_note_version(uint16_t node, uint32_t version);
-/* A peer that was last known to have another series under @rules, and is @running if asked; or 0. */
+/* A peer last known to have another series under @rules, and is @running if asked; or 0. */
 unsigned int switch_node_of_other_series(unsigned int rules, bool running);
 /* A member whose server was last known to have another version, even in its last digit; or 0. */
 unsigned int switch_node_of_other_version(void);

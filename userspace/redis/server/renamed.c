@@ -21,7 +21,7 @@ static const struct need {
 	{ "CLIENT", "this host cannot disconnect all of its clients when it is down" },
 	{ "FUNCTION", "this host cannot load a peer's snapshot" },
 	{ "INFO", "this host does not notice that a save has failed" },
-	{ "KEYS", "SCAN and RANDOMKEY do not work in scripts" },
+	{ "KEYS", "a script's SCAN finds nothing, and its RANDOMKEY fails" },
 	{ "MODULE", "this host cannot tell which modules a snapshot needs" },
 	{ "SAVE", "this host cannot keep a copy of unsaved data that does not match the log" },
 };
