@@ -472,7 +472,9 @@ static void test_presence(void)
 	strcpy(other->report.error, REPORTER_FAILED ": out of memory");
 	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: libpaxos has failed");
 	/* The error itself may ask for the directory to be moved aside. */
-	prints("status kv", EXIT_DONE, "but do not delete its directory");
+	prints("status kv", EXIT_DONE, "keep a copy of any file that you remove");
+	never_prints("status kv", "do not delete");
+	prints("status kv", EXIT_DONE, "failed     untested");
 
 	begin("a server on a hung disk");
 	two->reason_code = PAXOS_REASON_DISK_HUNG;

@@ -144,11 +144,12 @@ static void find_states(struct application *app)
 	for (const struct replica *replica = app->replica; replica->node; replica++)
 		if (replica->trim > trim)
 			trim = replica->trim;
-	for (struct replica *at = app->replica; at->node; at++)
+	for (struct replica *at = app->replica; at->node; at++) {
+		at->current = !app->in_log && at->up && at->saved && at->chosen >= trim;
 		at->has_state = app->in_log ? log_has_state(at, trim) :
-				at->up && at->saved && at->chosen >= trim &&
-				at->condition < CONDITION_NO_STATE &&
+				at->current && at->condition < CONDITION_NO_STATE &&
 				(at->condition != CONDITION_BUSY || at->claim->report.ready);
+	}
 }
 
 static bool is_remembered(const struct ipc_status *status, const char *name)

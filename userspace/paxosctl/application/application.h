@@ -31,7 +31,8 @@ struct replica {
 	const struct ipc_claim *claim;	/* NULL: it has neither a claim nor a report */
 	bool claimed;			/* @claim is a claim, and not only a report */
 	bool saved;			/* its directory and its log together hold a state */
-	bool has_state;			/* it is up, and that state is usable and current */
+	bool current;			/* it is up, and the other logs continue that state */
+	bool has_state;			/* that state is also known to be usable */
 	uint64_t trim, chosen;		/* of its node */
 };
 

@@ -84,7 +84,8 @@ static void add_row(struct table *table, const struct ipc_status *status,
 		table_cell(table, COLOR_BAD, "differs");
 	else
 		table_cell(table, COLOR_NONE, "%s", replica->has_state ? "yes" :
-			   replica->condition == CONDITION_UNKNOWN ? "-" : "no");
+			   replica->condition == CONDITION_UNKNOWN ? "-" :
+			   replica->current ? "untested" : "no");
 	if (has_saved_slot(app, replica))
 		table_cell(table, COLOR_NONE, "%" PRIu64, replica->claim->slot);
 	else
