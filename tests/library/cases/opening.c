@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* paxos_open(), and misuse of a handle. */
+#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -252,6 +253,34 @@ CASE(a_raw_log_is_refused_until_a_host_has_the_claim)
 	expect(finish(host_submit(a, 100)), 0);
 }
 
+static void append_benchmark(const char *format, unsigned int count)
+{
+	char value[64];
+
+	group.capacity = 64 * CAPACITY;
+	for (unsigned int i = 0; i < count; i++)
+		group_append(value, sprintf(value, format, i), 0, 0);
+	world_run(SECOND);
+}
+
+CASE(benchmarks_do_not_make_a_group_foreign)
+{
+	append_benchmark("%020u ........", 110);
+	append_benchmark("%08u", 110);
+	append_benchmark("%03u", 220);
+	append_benchmark("%u ........", 110);	/* version 0.1.0 */
+	start(a);
+	expect(finish(host_submit(a, 100)), 0);
+}
+
+CASE(benchmarks_do_not_hide_a_raw_log)
+{
+	append_benchmark("%020u .", 1100);
+	append_benchmark("%u", 120);
+	append_benchmark("%020u .", 300);
+	expect_foreign_group(a);
+}
+
 CASE(a_recovered_tie_breaker_remembers_that_the_group_is_not_foreign)
 {
 	append_foreign_values(101);
@@ -299,6 +328,29 @@ CASE(a_save_that_ignores_a_full_disk_is_discarded)
 	size = 200 * KIB;
 	expect(paxos_snapshot(paxos, NULL) ?: paxos_wait(paxos), -ENOSPC);
 	size = 50 * KIB;
+	expect(paxos_snapshot(paxos, NULL) ?: paxos_wait(paxos), 0);
+	paxos_close(paxos);
+}
+
+static int save_despite_error(void *user, int fd)
+{
+	errno = ENOSPC;
+	return 0;
+}
+
+CASE(a_save_that_ignores_a_briefly_full_disk_is_discarded)
+{
+	struct paxos_options options = plain_options(a->process.disk.path);
+	struct paxos *paxos;
+
+	options.save = save_despite_error;
+	a->process.disk.capacity = 100 * KIB;
+	enter(a);
+	expect(paxos_open(&paxos, &options), 0);
+	expect(paxos_read(paxos, NULL) ?: paxos_wait(paxos), 0);
+	expect(paxos_snapshot(paxos, NULL) ?: paxos_wait(paxos), -ENOSPC);
+	/* Now the error must have come from another file system. */
+	a->process.disk.capacity = 1 << 30;
 	expect(paxos_snapshot(paxos, NULL) ?: paxos_wait(paxos), 0);
 	paxos_close(paxos);
 }

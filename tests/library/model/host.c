@@ -59,6 +59,7 @@ static struct request *request_in(const unsigned char *value, size_t length)
 
 static void block_for(struct host *host, uint64_t us)
 {
+	host->blocked_us += us;
 	for (uint64_t end_us = time_us + us; time_us < end_us;)
 		world_step(20 * MS);
 	enter(host);
@@ -185,6 +186,7 @@ static int on_digest(void *user, uint64_t *digest)
 
 	storage_settle(host, info_of(host).applied);
 	host->digested++;
+	block_for(host, host->digest_us);
 	*digest = host->state.hash + host->storage.damage;
 	return 0;
 }

@@ -86,6 +86,7 @@ struct host {
 	bool restore_crashes;	/* instead of failing */
 	uint64_t save_us;	/* the longest time for a deferred save */
 	uint64_t block_us;	/* the longest time that save() and restore() block */
+	uint64_t digest_us;	/* the time that digest() blocks */
 	uint64_t apply_us;	/* the time that the next apply() takes */
 	void (*on_callback)(struct host *host);
 
@@ -102,7 +103,7 @@ struct host {
 	uint64_t last_saved;	/* that this handle reported */
 	uint64_t first_end;	/* the node's last slot when the handle was opened */
 	uint64_t impaired_us;	/* since when it has seen its node without a quorum or the log */
-	uint64_t calls, saves, restores, rejections, digested;
+	uint64_t calls, saves, restores, rejections, digested, blocked_us;
 };
 
 struct history_entry {

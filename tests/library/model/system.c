@@ -155,6 +155,7 @@ ssize_t system_pread(int fd, void *data, size_t size, off_t offset)
 		return -1;
 	if (size && chance(process->fail_files))
 		size = between(1, size);
+	time_us += process->read_us;
 	return pread(fd, data, size, offset);
 }
 

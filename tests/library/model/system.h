@@ -20,6 +20,7 @@ struct process {
 	 */
 	unsigned int fuse;
 	bool dead;
+	uint64_t read_us;	/* the time that pread() takes */
 
 	size_t memory, peak_memory;
 	int descriptors;

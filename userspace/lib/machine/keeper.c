@@ -220,6 +220,18 @@ static bool must_restart_transfer(const struct paxos *paxos, bool extensible)
 	return is_tail_excessive(paxos);
 }
 
+static bool peer_needs_save(const struct paxos *paxos, bool serving, bool extensible)
+{
+	const struct snap *snap = &paxos->store.current;
+
+	if (snap->fd >= 0 && snap->header.id == paxos->sender.damaged)
+		return true;
+	if (!keeper_extensible(paxos) && paxos->sender.wanted)
+		return true;
+	return serving && (!paxos->options.sync || keeper_extensible(paxos)) &&
+	       must_restart_transfer(paxos, extensible);
+}
+
 static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bool extensible)
 {
 	const struct ipc_status *status = &paxos->view.status;
@@ -227,16 +239,15 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	bool exists = snap->fd >= 0;
 	bool needed = !paxos->options.sync, behind = needed && goal > paxos->store.durable.last;
 
-	if (paxos->keeper.missing || (exists && snap->header.id == paxos->sender.damaged))
+	if (paxos->keeper.missing)
 		return true;
-	/* A restart could not continue from the directory, or a peer cannot use it. */
-	if (!keeper_extensible(paxos) &&
-	    ((needed && (exists || status->first > 1)) || paxos->sender.wanted))
+	/* A restart could not continue from the directory. */
+	if (!keeper_extensible(paxos) && needed && (exists || status->first > 1))
 		return true;
 	if (behind && !extensible)
 		return true;
 	if (serving && (needed || keeper_extensible(paxos)))
-		return must_restart_transfer(paxos, extensible);
+		return false;
 	/* The state was ahead of the fetched snapshot, so that one was never restored. */
 	if (paxos->store.trial)
 		return true;
@@ -306,6 +317,8 @@ void keeper_step(struct paxos *paxos)
 	keeper->awaited = waits_for_peer(paxos) && extensible;
 	if (must_save(paxos, goal, serving, extensible))
 		save_begin(paxos);
+	else if (peer_needs_save(paxos, serving, extensible))
+		pace_save(paxos);
 	if (serving)
 		keeper->quiet_us = now_us() + QUIET_US;
 	if (!store->loaded || !paxos->recovery.running)

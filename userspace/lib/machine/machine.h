@@ -14,6 +14,7 @@
 #include "../snapshot/trash.h"
 #include "backup.h"
 #include "marker.h"
+#include "pace.h"
 #include "stored.h"
 #include "verify.h"
 
@@ -75,6 +76,13 @@ struct recovery {
 	const char *activity;
 };
 
+/* The oldest slots of a log that no replica has claimed yet, apart from those of benchmarks. */
+struct log_sample {
+	uint64_t last;		/* slot that was read */
+	unsigned int slots, foreign;
+	uint32_t padded;	/* the sizes, as bits, of the numbers that began with a zero */
+};
+
 /* Restores that have failed since the last one that succeeded. */
 struct trial {
 	unsigned int rejections;
@@ -101,6 +109,7 @@ struct save {
 	uint64_t split;		/* offset in the old tail of the entry after the new snapshot */
 	uint64_t copied;
 	bool following;		/* with sync(): the new tail receives the slots that are trimmed */
+	bool for_peer;		/* this host does not need it */
 	uint64_t begun_us;
 	unsigned int failures;	/* in a row */
 	uint64_t failed_us, pause_us;
@@ -198,6 +207,8 @@ struct paxos {
 	struct import import;
 	struct markers markers;
 	struct verify verify;
+	struct pace pace;
+	struct log_sample sample;
 	struct reporter reporter;
 
 	uint64_t now_us;	/* when this round's tasks began */
@@ -321,6 +332,8 @@ bool trial_is_stuck(const struct paxos *paxos);
 
 /* save.c */
 void save_begin(struct paxos *paxos);
+/* The same, at the expense of struct pace.  Returns false if no save can begin now. */
+bool save_begin_for_peer(struct paxos *paxos);
 void save_step(struct paxos *paxos);
 /* Pauses the handle until the save has ended, if it could take the storage's last free space. */
 void save_guard_storage(struct paxos *paxos);

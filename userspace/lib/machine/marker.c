@@ -6,6 +6,9 @@
 #include "machine.h"
 
 #define CLOCK_SKEW_MS 600000	/* between hosts; a greater one can leave a marker unanswered */
+/* These timeouts distinguish the marker of a start from that of a command. */
+#define OLD_START_MS 10000	/* version 0.4.0, which does not wait for its turn */
+#define START_MS 10001
 
 static uint64_t wall_clock_ms(void)
 {
@@ -15,8 +18,13 @@ static uint64_t wall_clock_ms(void)
 	return now.tv_sec * 1000ull + now.tv_nsec / 1000000;
 }
 
-void marker_write(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request request,
-		  uint16_t node, uint32_t timeout_ms)
+static bool is_start(uint64_t timeout_ms)
+{
+	return timeout_ms == START_MS || timeout_ms == OLD_START_MS;
+}
+
+static void encode(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request request,
+		   uint16_t node, uint32_t timeout_ms)
 {
 	const struct entry_head head = {
 		.kind = ENTRY_BATCH,
@@ -27,6 +35,17 @@ void marker_write(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request req
 	};
 
 	entry_write_head(entry, &machine_format, &head);
+}
+
+void marker_write(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request request,
+		  uint16_t node, uint32_t timeout_ms)
+{
+	encode(entry, request, node, is_start(timeout_ms) ? START_MS + 1 : timeout_ms);
+}
+
+void marker_write_start(unsigned char entry[ENTRY_HEAD_BYTES])
+{
+	encode(entry, MARKER_DIGEST, 0, START_MS);
 }
 
 void marker_open(struct paxos *paxos)
@@ -56,8 +75,12 @@ void marker_apply(struct paxos *paxos, uint64_t slot, const struct batch *batch)
 	    (head->origin && head->origin != paxos->view.status.node) ||
 	    head->number > PAXOS_TIMEOUT_MAX_MS || is_old(paxos, slot, head))
 		return;
-	if (head->part == MARKER_DIGEST && paxos->options.digest)
-		verify_digest(paxos, slot);
+	if (head->part == MARKER_DIGEST && paxos->options.digest) {
+		if (is_start(head->number))
+			turn_answer(paxos, slot, head->number == START_MS);
+		else
+			verify_digest(paxos, slot);
+	}
 	if (head->part == MARKER_SAVE) {
 		paxos->markers.save_slot = slot;
 		paxos->markers.save_us = now_us() + head->number * 1000;

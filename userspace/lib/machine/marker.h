@@ -16,5 +16,7 @@ enum marker_request {
 /* @node 0 means every node.  The proposer waits for at most @timeout_ms. */
 void marker_write(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request request,
 		  uint16_t node, uint32_t timeout_ms);
+/* Asks every node for a digest on behalf of a starting host.  Unlike a command, that may wait. */
+void marker_write_start(unsigned char entry[ENTRY_HEAD_BYTES]);
 
 #endif

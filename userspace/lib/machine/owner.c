@@ -13,6 +13,8 @@
 
 #define SAMPLE_SLOTS 256
 #define STRAY_MAX 100		/* values among those, for example from a test of a new group */
+#define STEP_SLOTS 1024
+#define BENCH_DIGITS 20
 
 static unsigned int list_applications(const struct ipc_claim *list, unsigned int claims,
 				      unsigned int unclaimed)
@@ -36,27 +38,57 @@ static unsigned int find_applications(const struct ipc_status *status)
 	return set;
 }
 
-static int count_foreign(void *count, uint64_t slot, const void *value, size_t size)
+/*
+ * Every release of paxosctl bench writes a number, a space and dots.  A short value is only the
+ * number, and counts if such numbers are padded with zeroes.
+ */
+static bool is_benchmark(struct log_sample *sample, const char *value, size_t size)
+{
+	size_t at = 0;
+
+	while (at < size && at < BENCH_DIGITS && value[at] >= '0' && value[at] <= '9')
+		at++;
+	if (at == size) {
+		sample->padded |= (!size || value[0] == '0') << size;
+		return sample->padded >> size & 1;
+	}
+	if (!at || value[at++] != ' ')
+		return false;
+	while (at < size && value[at] == '.')
+		at++;
+	return at == size;
+}
+
+static int add_to_sample(void *context, uint64_t slot, const void *value, size_t size)
 {
 	struct reader reader = { .at = value, .left = size };
+	struct log_sample *sample = context;
 	struct entry_head head;
 
-	(void)slot;
-	*(unsigned int *)count += value && !entry_read_head(&reader, &machine_format, &head);
+	sample->last = slot;
+	if (sample->slots == SAMPLE_SLOTS || (value && is_benchmark(sample, value, size)))
+		return 0;
+	sample->slots++;
+	sample->foreign += value && !entry_read_head(&reader, &machine_format, &head);
 	return 0;
 }
 
-/* An unreadable slot ends the sample, because its repair may need this replica's snapshot. */
-static bool has_foreign_values(struct paxos *paxos)
+/*
+ * Returns true if another step is needed.  An unreadable slot ends the sample, because its repair
+ * may need this replica's snapshot.
+ */
+static bool extend_sample(struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
-	uint64_t slots = status->delivered + 1 - status->first;
-	unsigned int count = 0;
+	struct log_sample *sample = &paxos->sample;
+	uint64_t from = sample->last < status->first ? status->first : sample->last + 1;
+	uint64_t slots = status->delivered + 1 - from;
 
-	if (status->delivered >= status->first + STRAY_MAX)
-		session_read(paxos->session, status->first,
-			     slots < SAMPLE_SLOTS ? slots : SAMPLE_SLOTS, count_foreign, &count);
-	return count > STRAY_MAX;
+	if (status->delivered < status->first + STRAY_MAX || status->delivered < from ||
+	    sample->slots == SAMPLE_SLOTS)
+		return false;
+	return !session_read(paxos->session, from, slots < STEP_SLOTS ? slots : STEP_SLOTS,
+			     add_to_sample, sample) && slots > STEP_SLOTS;
 }
 
 static bool has_libpaxos(unsigned int applications)
@@ -78,7 +110,12 @@ int owner_check(struct paxos *paxos)
 	if (!paxos->directory || paxos->replica.applied || machine_saved(paxos) ||
 	    paxos->recovery.owned || has_libpaxos(applications))
 		return 0;
-	if (!applications && !has_foreign_values(paxos))
+	if (!applications && extend_sample(paxos)) {
+		machine_progress(paxos);
+		session_wake(paxos->session);
+		return -EAGAIN;
+	}
+	if (!applications && paxos->sample.foreign <= STRAY_MAX)
 		return 0;
 	if (reports_pending(status)) {
 		paxos->recovery.activity = "waiting for the claims of the other hosts";

@@ -111,6 +111,7 @@ static void on_restarted(void *context)
 	paxos->recovery.wanted = 0;
 	paxos->recovery.restarted = true;
 	paxos->keeper.trimmed = 0;
+	paxos->sample = (struct log_sample){ 0 };
 	paxos->reporter.due_us = 0;
 	reads_restart(&paxos->reads);
 	recovery_begin(paxos);
@@ -119,20 +120,12 @@ static void on_restarted(void *context)
 static void on_message(void *context, uint16_t node, const void *data, size_t size)
 {
 	struct paxos *paxos = context;
-	bool sending = paxos->recovery.running && verify_allows_sending(paxos);
-	struct sender_stock stock = {
-		.first = paxos->view.status.first,
-		.applied = sending ? paxos->replica.applied : 0,
-	};
 	struct transfer_message message;
 
-	if (paxos->fatal || !transfer_decode(&message, data, size))
+	if (paxos->fatal || !transfer_decode(&message, data, size) ||
+	    turn_take(paxos, node, &message))
 		return;
-	/* The values of a backup may need an empty state, so peers wait for the next snapshot. */
-	if (sending && paxos->save.phase == SAVE_IDLE && keeper_extensible(paxos) &&
-	    !paxos->store.current.header.values)
-		stock.snap = &paxos->store.current;
-	sender_serve(&paxos->sender, paxos->session, &stock, node, &message);
+	pace_send(paxos, node, &message);
 	receiver_take(&paxos->receiver, node, &message);
 }
 

@@ -129,6 +129,8 @@ bool machine_ready(const struct paxos *paxos, char *why, size_t size)
 	else if (paxos->replica.applied < paxos->recovery.ready_slot)
 		snprintf(why, size, "replaying the log: slot %" PRIu64 " of %" PRIu64,
 			 paxos->replica.applied, paxos->recovery.ready_slot);
+	else if (paxos->verify.phase == VERIFY_DUE && paxos->verify.turn.waited)
+		snprintf(why, size, "waiting until the other hosts have time to compare the state");
 	else if (!machine_serves(paxos))
 		snprintf(why, size, "comparing the state with the other hosts");
 	else

@@ -128,7 +128,26 @@ static int prepare(struct paxos *paxos)
 	return lseek(snap->fd, snap_data_offset(&snap->header), SEEK_SET) < 0 ? -errno : 0;
 }
 
-void save_begin(struct paxos *paxos)
+/*
+ * A program may ignore a write error, and the disk may have space again when it returns.  Only
+ * errno is left of that.  If the disk had plenty of space, the error concerned another file.
+ */
+static int call_save(struct paxos *paxos)
+{
+	const struct paxos_options *options = &paxos->options;
+	uint64_t before = find_room(paxos).free;
+	int result, error;
+
+	errno = 0;
+	result = options->save ? options->save(options->user, paxos->save.snap.fd) :
+				 options->save_path(options->user, paxos->scratch.path);
+	error = errno;
+	if (result || error != ENOSPC)
+		return result;
+	return before < HEADROOM_BYTES || find_room(paxos).free < HEADROOM_BYTES ? -ENOSPC : 0;
+}
+
+static bool begin(struct paxos *paxos, bool for_peer)
 {
 	const struct paxos_options *options = &paxos->options;
 	struct save *save = &paxos->save;
@@ -138,26 +157,39 @@ void save_begin(struct paxos *paxos)
 	if (save->phase != SAVE_IDLE || stored_is_ahead(paxos) || verify_is_pending(paxos) ||
 	    (save->failures && paxos->now_us < save->failed_us +
 			       (save->waiters.first ? MACHINE_RETRY_US : save->pause_us)))
-		return;
+		return false;
+	save->for_peer = for_peer;
 	save->begun_us = now_us();
 	result = prepare(paxos);
 	if (result) {
 		fail(paxos, result);
-		return;
+		return true;
 	}
 	save->phase = SAVE_WRITING;
 	save->split = paxos->store.current.end.size;
 	save->copied = 0;
 	save->following = options->sync;
 	paxos->sender.wanted = false;
-	result = options->save ? options->save(options->user, save->snap.fd) :
-				 options->save_path(options->user, paxos->scratch.path);
+	result = call_save(paxos);
+	if (for_peer)
+		pace_charge(paxos, save->begun_us);
 	if (result != PAXOS_SAVE_LATER) {
 		save->phase = SAVE_WRITTEN;
 		save->error = result > 0 ? -EIO : result;
 	}
 	save_step(paxos);
 	save_guard_storage(paxos);
+	return true;
+}
+
+void save_begin(struct paxos *paxos)
+{
+	begin(paxos, false);
+}
+
+bool save_begin_for_peer(struct paxos *paxos)
+{
+	return begin(paxos, true);
 }
 
 static int append_entry(void *appender, uint64_t slot, const void *value, size_t size)
@@ -323,13 +355,11 @@ static int commit(struct paxos *paxos)
 	return store_commit(store, &paxos->save.snap, STORE_SAVING);
 }
 
-void save_step(struct paxos *paxos)
+static void finish_step(struct paxos *paxos)
 {
 	struct save *save = &paxos->save;
 	int result = 0;
 
-	if (save->phase == SAVE_IDLE || save->phase == SAVE_WRITING)
-		return;
 	if (save->phase == SAVE_WRITTEN)
 		result = collect(paxos) ?: measure(save) ?: check_reserve(paxos);
 	if (!result && save->phase == SAVE_SUMMING)
@@ -354,4 +384,19 @@ void save_step(struct paxos *paxos)
 	paxos->sender.damaged = 0;
 	paxos->warning[0] = '\0';
 	waiters_complete(paxos, &save->waiters, paxos->store.current.header.slot, 0, NULL);
+}
+
+void save_step(struct paxos *paxos)
+{
+	struct save *save = &paxos->save;
+	uint64_t now;
+
+	if (save->phase == SAVE_IDLE || save->phase == SAVE_WRITING)
+		return;
+	now = now_us();
+	finish_step(paxos);
+	if (save->for_peer)
+		pace_charge(paxos, now);
+	if (save->for_peer && save->phase == SAVE_IDLE)
+		budget_spend(&paxos->pace.saving, now - save->begun_us, now);
 }

@@ -29,6 +29,7 @@
 #define REFUSED_NOW "the storage differs"
 #define REFUSED_BEFORE ", and was refused before"
 #define ANSWER_US 10000000	/* for the peers, beyond twice the time of the own digest */
+#define STAGGER_US 1000000	/* between the hosts that owe a digest */
 
 /* The other hosts' part in the last comparison. */
 struct tally {
@@ -38,6 +39,8 @@ struct tally {
 	unsigned int witnesses;	/* programs that could answer a marker */
 	unsigned int ready;	/* of those, the ones that are not starting */
 	unsigned int awaited;	/* of those, the ones that may still answer */
+	unsigned int deferred;	/* witnesses that would answer another marker */
+	unsigned int unclear;	/* witnesses that have yet to say whether they would */
 };
 
 static void store_record(struct paxos *paxos)
@@ -128,6 +131,9 @@ static void enter(struct paxos *paxos, enum verify_phase phase)
 	if (verify->phase == VERIFY_ASKED)
 		session_forget(paxos->session, verify->number, verify->number);
 	verify->phase = phase;
+	verify->digested = false;
+	if (phase != VERIFY_ASKED)
+		verify->turn = (struct turn){ 0 };
 	session_wake(paxos->session);
 }
 
@@ -144,7 +150,7 @@ void verify_chosen(void *context, uint64_t number, uint64_t slot)
 {
 	struct paxos *paxos = context;
 
-	if (paxos->verify.phase != VERIFY_ASKED || number != paxos->verify.number)
+	if (number != paxos->verify.number)
 		return;
 	paxos->verify.slot = slot;
 	/* The outbox does not recognize a marker as its own entry. */
@@ -169,6 +175,14 @@ void verify_digest(struct paxos *paxos, uint64_t slot)
 	uint64_t digest = 0, begun_us = now_us();
 	int error = paxos->options.digest(paxos->options.user, &digest);
 
+	/* All waiting hosts share one marker, so none can take the turn of another. */
+	if (verify->phase == VERIFY_DUE && verify->turn.waited) {
+		enter(paxos, VERIFY_ASKED);
+		session_forget(paxos->session, verify->number, verify->number);
+		verify->number = 0;
+		verify->slot = slot;
+		verify->deadline_us = begun_us + ANSWER_US;
+	}
 	verify->deadline_us += 3 * (now_us() - begun_us);
 	if (error) {
 		digest_failed(paxos, slot, error < 0 ? error : -EIO);
@@ -178,6 +192,8 @@ void verify_digest(struct paxos *paxos, uint64_t slot)
 	memcpy(verify->last.log, paxos->replica.log, sizeof(verify->last.log));
 	verify->last.slot = slot;
 	verify->last.digest = digest;
+	verify->digested = verify->phase == VERIFY_ASKED;
+	verify->owed = false;
 	verify->doubt.digested = verify->doubt.exists;
 	store_record(paxos);
 	/* No report may pass the slot without its digest. */
@@ -185,12 +201,29 @@ void verify_digest(struct paxos *paxos, uint64_t slot)
 }
 
 /* A program that needs a snapshot cannot answer, and may be waiting for this host's. */
-static bool is_witness(const struct ipc_peer *peer)
+bool verify_is_witness(const struct ipc_peer *peer)
 {
 	const struct ipc_claim *program = reporter_running(peer, MACHINE_NAME);
 
 	return program && peer->reason_code != PAXOS_REASON_SNAPSHOT_NEEDED &&
 	       (program->report.ready || (program->slot && program->slot >= peer->trim));
+}
+
+static void count_missing(const struct verify *verify, struct tally *tally, uint16_t node,
+			  const struct ipc_report *report)
+{
+	const struct turn_reply *reply = turn_reply(&verify->turn, node);
+	uint64_t slot = verify->last.slot;
+
+	/* The reply may overtake a report, which then still has the answer. */
+	if (report->applied < slot)
+		tally->awaited++;
+	else if (report->digest_slot > slot && report->digest_slot > verify->declined)
+		tally->awaited++;
+	else if (report->digest_slot > slot || (reply && reply->declined >= slot))
+		tally->deferred++;
+	else if (!reply || (reply->next && reply->next <= slot))
+		tally->unclear++;
 }
 
 static struct tally count(const struct paxos *paxos)
@@ -211,11 +244,11 @@ static struct tally count(const struct paxos *paxos)
 			tally.rival = at->node;
 			tally.discredited |= !!strstr(report->error, REFUSED_BEFORE);
 		}
-		if (is_witness(at)) {
+		if (verify_is_witness(at)) {
 			tally.witnesses++;
 			tally.ready += report->ready;
-			tally.awaited += !answered && (report->applied < last->slot ||
-						       report->digest_slot > last->slot);
+			if (!answered)
+				count_missing(&paxos->verify, &tally, at->node, report);
 		}
 	}
 	return tally;
@@ -287,17 +320,17 @@ static void conclude(struct paxos *paxos)
 		     last->rival, last->slot, history(&paxos->verify), paxos->directory);
 }
 
-static void ask(struct paxos *paxos)
+static bool ask(struct paxos *paxos)
 {
 	struct verify *verify = &paxos->verify;
 	unsigned char entry[ENTRY_HEAD_BYTES];
 
-	marker_write(entry, MARKER_DIGEST, 0, ANSWER_US / 1000);
+	session_forget(paxos->session, verify->number, verify->number);
+	marker_write_start(entry);
 	verify->deadline_us = now_us() + ANSWER_US;
 	verify->number = outbox_propose(&paxos->outbox, entry, sizeof(entry), verify->deadline_us);
 	verify->slot = 0;
-	if (verify->number)
-		enter(paxos, VERIFY_ASKED);
+	return verify->number;
 }
 
 static bool has_quorum(const struct paxos *paxos)
@@ -315,8 +348,10 @@ static void begin(struct paxos *paxos)
 		verify->doubt.unasked = !count(paxos).witnesses;
 		if (verify->doubt.unasked)
 			conclude(paxos);
-		else
-			ask(paxos);
+		else if (!turn_poll(paxos))
+			machine_progress(paxos);
+		else if (ask(paxos))
+			enter(paxos, VERIFY_ASKED);
 	}
 }
 
@@ -325,13 +360,21 @@ static void await_answers(struct paxos *paxos)
 	struct verify *verify = &paxos->verify;
 	struct tally tally = count(paxos);
 	bool passed = verify->slot && paxos->replica.applied >= verify->slot;
-	bool digested = passed && verify->last.slot >= verify->slot;
+	bool digested = passed && verify->digested;
 	bool confirmed = tally.same && !is_suspect(&tally);
 
 	machine_progress(paxos);
-	if ((!passed || (digested && tally.awaited && !confirmed)) &&
+	turn_poll(paxos);
+	if ((!passed || (digested && (tally.awaited || tally.unclear) && !confirmed)) &&
 	    paxos->now_us < verify->deadline_us)
 		return;
+	if (digested && tally.deferred && !confirmed) {
+		enter(paxos, VERIFY_DUE);
+		verify->turn.waited = true;
+		return;
+	}
+	/* No client was served meanwhile, so the next host to start need not wait for this one. */
+	paxos->pace.blocked = (struct budget){ 0 };
 	/* A refused program that keeps being restarted must not stop its only peer as well. */
 	if (digested)
 		judge(paxos, &tally, checks_storage(paxos) &&
@@ -359,6 +402,28 @@ static void watch(struct paxos *paxos)
 		enter(paxos, VERIFY_DUE);
 }
 
+/* A host of version 0.4.0 serves although its marker was declined, so ask again on its behalf. */
+static void repay(struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	struct verify *verify = &paxos->verify;
+	uint64_t delay_us = STAGGER_US;
+	bool unverified = false;
+
+	if (!verify->owed || verify->phase != VERIFY_IDLE || paxos->fatal || !has_quorum(paxos))
+		return;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
+		const struct ipc_claim *program = reporter_running(at, MACHINE_NAME);
+
+		delay_us += at->node < status->node ? STAGGER_US : 0;
+		unverified |= program && program->report.ready &&
+			      program->report.digest_slot > verify->last.slot;
+	}
+	if (unverified && paxos->now_us >= paxos->pace.waiter_us &&
+	    !budget_is_spent(&paxos->pace.blocked, paxos->now_us - delay_us))
+		verify->owed = !ask(paxos);
+}
+
 void verify_step(struct paxos *paxos)
 {
 	struct verify *verify = &paxos->verify;
@@ -373,10 +438,11 @@ void verify_step(struct paxos *paxos)
 		begin(paxos);
 	} else if (verify->phase == VERIFY_ASKED) {
 		await_answers(paxos);
-	} else if ((verify->last.slot || verify->doubt.exists) &&
+	} else if ((verify->last.slot || verify->doubt.exists || verify->owed) &&
 		   verify->judged_us != paxos->view.read_us) {
 		verify->judged_us = paxos->view.read_us;
 		watch(paxos);
+		repay(paxos);
 	}
 }
 

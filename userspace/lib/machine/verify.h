@@ -8,6 +8,9 @@
 
 #include <linux/paxos.h>
 
+#include "turn.h"
+
+struct ipc_peer;
 struct paxos;
 
 /* The last comparison.  It is kept in the directory, so a restart does not hide a difference. */
@@ -24,7 +27,7 @@ struct comparison {
 enum verify_phase {
 	VERIFY_IDLE,
 	VERIFY_LOADING,		/* the directory's record has not been read */
-	VERIFY_DUE,		/* once the handle has caught up */
+	VERIFY_DUE,		/* once the handle has caught up, and its peers have rested */
 	VERIFY_ASKED,		/* a marker is proposed */
 };
 
@@ -43,6 +46,10 @@ struct verify {
 	enum verify_phase phase;
 	struct comparison last;
 	struct doubt doubt;
+	struct turn turn;
+	bool digested;		/* the phase is VERIFY_ASKED, and @last was taken in it */
+	uint64_t declined;	/* the slot of the last marker that was declined */
+	bool owed;		/* since @last, that happened to a host that does not wait */
 	bool refused_before;	/* the refusal in @last is that of an earlier handle */
 	uint64_t number;	/* of the marker's proposal */
 	uint64_t slot;		/* of the marker; 0: it is not chosen yet */
@@ -58,6 +65,8 @@ void verify_step(struct paxos *paxos);
 void verify_chosen(void *paxos, uint64_t number, uint64_t slot);
 /* Computes and reports the digest of the state, which must be that of @slot. */
 void verify_digest(struct paxos *paxos, uint64_t slot);
+/* True if the program of @peer could answer a marker. */
+bool verify_is_witness(const struct ipc_peer *peer);
 /* True if the state must not become a snapshot yet. */
 bool verify_is_pending(const struct paxos *paxos);
 /* True if peers may get this host's snapshot. */
