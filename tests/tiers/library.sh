@@ -21,12 +21,14 @@ add_tier lab library-mutants 200 "More seeds on the library's model, and the mut
 	seeds; with LONG=1, 5,000."
 add_tier lab library-powercuts 500 "The key-value and SQLite examples survive power cuts. Size: 1
 	cut each; with LONG=1, 10."
-add_tier lab library-upgrade 160 "Programs and directories of 0.2.0, a rolling upgrade from 0.1.0,
-	and 80 submitters."
+add_tier lab library-upgrade 190 "Programs and directories of 0.2.0, a rolling upgrade from 0.1.0,
+	verified starts beside 0.4.0, and 80 submitters."
 add_tier lab library-saturation 40 "A load that saturates the CPU makes no host unable to serve."
 add_tier lab library-enroll 60 "create, join and a restore with a group of libpaxos programs."
 add_tier long library-sqlite-scale 1200 "Restarts and snapshot pauses of the SQLite example with 50
 	and 500 MB."
+add_tier long library-restart-loop 320 "The write rate of the SQLite example with 200 MB while a host
+	is in a restart loop."
 
 need history library-upgrade
 background_tiers+=(library-model library-mutants)
@@ -45,6 +47,10 @@ tier_library() { library_tests full 900 "conformance campaign"; }
 tier_library-health() { library_tests full 900 health; }
 tier_library-enroll() { library_tests full 600 "enroll restore"; }
 tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
+
+tier_library-restart-loop() {
+	make -s -C userspace/lib && LD_LIBRARY_PATH=userspace/lib tests/library/system/restart-loop
+}
 
 tier_library-saturation() {
 	in_guest stock full 600 ../library/saturation --file tests/library/guest:/library
@@ -74,5 +80,8 @@ tier_library-powercuts() {
 tier_library-upgrade() {
 	local status=0
 	with_module stock tests/acceptance/installed/run --long || status=1
+	make -s -C tests/library/guest build/kv-released \
+		RELEASED="$(tests/lab/released 3465a736 tools)" &&
+		library_tests full 900 mixed || status=1
 	with_module stock tests/system/upgrade/library && return $status
 }

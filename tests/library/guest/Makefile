@@ -23,6 +23,10 @@ build/kv-faulty: $(root)/userspace/examples/kv.c faulty.c $(library)
 build/kv-stored: $(root)/userspace/examples/kv.c stored.c $(library)
 	$(link) -Wl,--wrap=paxos_open
 
+# RELEASED is the built userspace directory of a release.
+build/kv-released: $(root)/userspace/examples/kv.c stored.c $(RELEASED)/lib/libpaxos.a
+	$(link) -Wl,--wrap=paxos_open
+
 build/ballast: ballast.c $(library)
 	$(link)
 

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Linked with --wrap, this gives a server sync().  Its storage is its memory, which starts without
- * a position, and with the command in the variable EXISTING if that is set.
+ * a position, and with the command in the variable EXISTING if that is set.  With VERIFY_S, the
+ * storage is verified, and a digest takes that many seconds.
  */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "wrap.h"
 
@@ -30,6 +33,13 @@ static int sync_storage(void *user, struct paxos_position *position)
 	return 0;
 }
 
+static int slow_digest(void *user, uint64_t *digest)
+{
+	fputs("digest\n", stderr);
+	sleep(atoi(getenv("VERIFY_S")));
+	return opened.digest(user, digest);
+}
+
 int __wrap_paxos_open(struct paxos **paxos, const struct paxos_options *options)
 {
 	struct paxos_options changed = *options;
@@ -40,6 +50,10 @@ int __wrap_paxos_open(struct paxos **paxos, const struct paxos_options *options)
 	changed.apply = apply;
 	changed.restore = restore;
 	changed.sync = sync_storage;
+	if (getenv("VERIFY_S")) {
+		changed.flags |= PAXOS_VERIFY_STORAGE;
+		changed.digest = slow_digest;
+	}
 	if (existing)
 		opened.apply(opened.user, existing, strlen(existing), NULL);
 	return __real_paxos_open(paxos, &changed);

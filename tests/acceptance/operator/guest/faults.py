@@ -11,6 +11,7 @@ import signal
 import time
 
 import network
+import oracle
 import service
 from library import BALLAST_BYTES, JOURNAL_WRITES, write_ballast
 from report import attempts, transcript
@@ -157,6 +158,21 @@ def stopped_node(group, node):
     group.stop(node)
 
 
+def restart_loop(group, node):
+    """The host reboots every 5 s for a minute. A libpaxos program asks for digests, and fails."""
+    def reboot():
+        group.stop(node)
+        group.start(node)
+
+    group.stop(node)
+    os.mknod(path := f"{node.host.kv.directory}.damaged")
+    try:
+        oracle.check_share(group, reboot, period_s=5, periods=12)
+    finally:
+        os.unlink(path)
+    reboot()
+
+
 def add_ballast(group, node):
     if group.with_machine:
         return service.write_batch(group, node, 2, BALLAST_BYTES // 2)
@@ -229,6 +245,8 @@ HOST_FAULTS = [
     Row(frozen_program, 2, "program", PROGRAMS),
     Row(busy_program, 4, "program", ("libpaxos",)),
     Row(stopped_node, 3),
+    Row(restart_loop, 1, "program", PROGRAMS),
+    Row(restart_loop, 1, None, ("machine",)),
     Row(long_absence, 3, None, (*PROGRAMS, "machine")),
     Row(foreign_claim, 2, None, PROGRAMS),
 ]

@@ -213,6 +213,30 @@ def check_rate(group):
                 time.sleep(0.5)
 
 
+def check_share(group, disturb, period_s, periods):
+    """Call `disturb` once in each period. A client of another host must keep most of its rate."""
+    nodes = healthy_servers(group)[:1]
+    if not all(is_untouched(group, node) for node in group.running()):
+        nodes = []  # another fault could change the rate
+
+    def rate(action, count):
+        done = took_s = 0
+        for _ in range(count):
+            action()
+            start = time.monotonic()
+            while time.monotonic() < start + period_s:
+                done += sum(not service.write(group, node) for node in nodes)
+                time.sleep(0.5)
+            took_s += time.monotonic() - start
+        return done / took_s
+
+    require_each(group, nodes, "progress", "in a healthy majority")
+    normal, disturbed = rate(lambda: None, 1), rate(disturb, periods)
+    transcript.note(outcome := f"{disturbed:.2f} writes a second, after {normal:.2f} before")
+    if disturbed < 0.7 * normal:
+        raise Failure("share", f"{nodes[0]} completes {outcome}")
+
+
 def check_trims(group):
     for node in group.running():
         if node.claim is not None and (first := node.host.status()["first"]) > node.claim + 1:

@@ -75,6 +75,13 @@ def use_log(group, node):
     return command(node, "barrier kv")
 
 
+def write(group, node):
+    """Make a small write through a program or a state machine."""
+    if group.with_machine:
+        return group.load.tables.write(node.host, 1, 0, REQUEST_S)
+    return (group.load.append if group.with_redis else group.load.count)(node.host, REQUEST_S)
+
+
 def use(group, node):
     """Make a small write, a large write and a read. A program's read checks all its data."""
     load, program = group.load, group.program(node)
