@@ -30,8 +30,8 @@ add_tier lab secrets 70 "Values and keys do not leak to the network, to logs or 
 add_tier lab docs-applications 100 "The recovery procedures keep the data of libpaxos and Redis, and
 	work in a lock group."
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
-add_tier lab outcomes-long 320 "More seeded faults of links, disks, files, clocks and processes,
-	in groups of many shapes, with each kind of application. Size: 15 seeds; with LONG=1, 204."
+add_tier lab outcomes-long 420 "More seeded faults of links, disks, files, clocks and processes,
+	in groups of many shapes, with each kind of application. Size: 18 seeds; with LONG=1, 206."
 add_tier packages,long procedures 550 "create, join, key rotate, resize, backup and recover lose
 	nothing on three hosts with systemd, under load."
 add_tier packages,long playbook 300 "With Debian's Ansible and systemd, the example playbook creates a
@@ -81,7 +81,8 @@ tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 34 55
 
 tier_outcomes-long() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run --faults $(sized "1-10 185" 1-200) 206 224 242 276
+	with_module stock tests/acceptance/operator/run --faults $(sized "1-10 77 185" 1-200) \
+		206 224 242 276 811 8014
 }
 
 tier_operator() {
