@@ -44,7 +44,10 @@ static void restart_damaged(void)
 static void ask_like_0_4_0(void)
 {
 	const struct entry_head head = {
-		.kind = ENTRY_BATCH, .number = 10000, .clock_ms = time_us / MS, .part = MARKER_DIGEST,
+		.kind = ENTRY_BATCH,
+		.number = 10000,
+		.clock_ms = time_us / MS,
+		.part = MARKER_DIGEST,
 	};
 	unsigned char entry[ENTRY_HEAD_BYTES];
 
@@ -109,6 +112,17 @@ CASE(pace_limits_a_host_of_0_4_0)
 	host_close(c);
 	b->digest_us = DIGEST_US / 2;
 	expect_bounded_digests(ask_like_0_4_0);
+}
+
+/* A single answer to a damaged host would be a tie, and make an intact server suspect. */
+CASE(pace_servers_answer_a_host_of_0_4_0_together)
+{
+	start_slow_servers();
+	host_close(c);
+	budget_spend(&a->paxos->pace.blocked, DIGEST_US / 2, time_us);
+	budget_spend(&b->paxos->pace.blocked, DIGEST_US, time_us);
+	repeat(ask_like_0_4_0, 8 * DIGEST_US, NULL);
+	require(a->digested && a->paxos->verify.last.slot == b->paxos->verify.last.slot);
 }
 
 /* Host c stands for it: it has taken the digest alone, and serves. */

@@ -26,7 +26,7 @@ bootstrap() {
 	new_group 3 && server=$old serve 1 2 3 && fill 1 2 && same_state 1 2 3 && ask 1 SAVE
 }
 
-old_host_restarts() { sleep 40 && verified_start 3 $old 1; }
+old_host_restarts() { sleep 30 && verified_start 3 $old 1; }
 
 old_host_loops() {
 	local before round

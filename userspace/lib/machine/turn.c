@@ -48,7 +48,10 @@ bool turn_poll(struct paxos *paxos)
 			continue;
 		if (due)
 			transmit(paxos, at->node, (struct transfer_message){
-				.type = TRANSFER_ASK, .slot = QUERY_SLOT, .end = turn->waited });
+				.type = TRANSFER_ASK,
+				.slot = QUERY_SLOT,
+				.end = turn->waited && paxos->verify.phase != VERIFY_IDLE,
+			});
 		rested &= now >= (reply ? reply->wait_us : turn->begun_us + REPLY_US);
 	}
 	return rested;
@@ -58,7 +61,7 @@ static bool would_decline(const struct paxos *paxos, bool waits)
 {
 	const struct verify *verify = &paxos->verify;
 
-	/* Its peers will probably decline, and a new digest would replace the one that they have. */
+	/* Its peers will probably decline, and a new digest would replace the shared one. */
 	if (verify->digested)
 		return verify->turn.waited || pace_is_resting(paxos);
 	/* Markers at arbitrary times could keep the hosts from ever having rested at once. */
@@ -86,7 +89,7 @@ static void take_query(struct paxos *paxos, uint16_t node, const struct transfer
 {
 	bool wait = paxos->options.digest && would_decline(paxos, true);
 
-	if (wait || query->end)
+	if (query->end)
 		paxos->pace.waiter_us = now_us() + WAITER_US;
 	transmit(paxos, node, (struct transfer_message){
 		.type = TRANSFER_DECLINE,

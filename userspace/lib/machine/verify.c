@@ -402,7 +402,10 @@ static void watch(struct paxos *paxos)
 		enter(paxos, VERIFY_DUE);
 }
 
-/* A host of version 0.4.0 serves although its marker was declined, so ask again on its behalf. */
+/*
+ * A host of version 0.4.0 serves although its marker was declined, so ask again on its behalf.
+ * That, and its next marker, must wait for all hosts, because a single answer could be a tie.
+ */
 static void repay(struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
@@ -410,8 +413,13 @@ static void repay(struct paxos *paxos)
 	uint64_t delay_us = STAGGER_US;
 	bool unverified = false;
 
-	if (!verify->owed || verify->phase != VERIFY_IDLE || paxos->fatal || !has_quorum(paxos))
+	if (verify->phase != VERIFY_IDLE)
 		return;
+	if (!verify->owed || paxos->fatal || !has_quorum(paxos)) {
+		if (verify->turn.begun_us)
+			verify->turn = (struct turn){ 0 };
+		return;
+	}
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
 		const struct ipc_claim *program = reporter_running(at, MACHINE_NAME);
 
@@ -419,8 +427,11 @@ static void repay(struct paxos *paxos)
 		unverified |= program && program->report.ready &&
 			      program->report.digest_slot > verify->last.slot;
 	}
-	if (unverified && paxos->now_us >= paxos->pace.waiter_us &&
-	    !budget_is_spent(&paxos->pace.blocked, paxos->now_us - delay_us))
+	if (unverified || verify->turn.waited || pace_is_resting(paxos))
+		verify->turn.waited = !turn_poll(paxos);
+	if (!unverified || verify->turn.waited || pace_is_resting(paxos))
+		verify->deadline_us = paxos->now_us + delay_us;
+	else if (paxos->now_us >= verify->deadline_us)
 		verify->owed = !ask(paxos);
 }
 
@@ -438,12 +449,12 @@ void verify_step(struct paxos *paxos)
 		begin(paxos);
 	} else if (verify->phase == VERIFY_ASKED) {
 		await_answers(paxos);
-	} else if ((verify->last.slot || verify->doubt.exists || verify->owed) &&
+	} else if ((verify->last.slot || verify->doubt.exists) &&
 		   verify->judged_us != paxos->view.read_us) {
 		verify->judged_us = paxos->view.read_us;
 		watch(paxos);
-		repay(paxos);
 	}
+	repay(paxos);
 }
 
 /* Without a quorum nothing can be compared, and a peer may need a snapshot to form one. */
