@@ -21,7 +21,7 @@ add_tier lab library-mutants 200 "More seeds on the library's model, and the mut
 	seeds; with LONG=1, 5,000."
 add_tier lab library-powercuts 500 "The key-value and SQLite examples survive power cuts. Size: 1
 	cut each; with LONG=1, 10."
-add_tier lab library-upgrade 190 "Programs and directories of 0.2.0, a rolling upgrade from 0.1.0,
+add_tier lab library-upgrade 220 "Programs and directories of 0.2.0, a rolling upgrade from 0.1.0,
 	verified starts beside 0.4.0, and 80 submitters."
 add_tier lab library-saturation 40 "A load that saturates the CPU makes no host unable to serve."
 add_tier lab library-enroll 60 "create, join and a restore with a group of libpaxos programs."

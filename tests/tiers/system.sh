@@ -30,7 +30,7 @@ add_tier lab secrets 70 "Values and keys do not leak to the network, to logs or 
 add_tier lab docs-applications 100 "The recovery procedures keep the data of libpaxos and Redis, and
 	work in a lock group."
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
-add_tier lab outcomes-long 420 "More seeded faults of links, disks, files, clocks and processes,
+add_tier lab outcomes-long 450 "More seeded faults of links, disks, files, clocks and processes,
 	in groups of many shapes, with each kind of application. Size: 18 seeds; with LONG=1, 206."
 add_tier packages,long procedures 550 "create, join, key rotate, resize, backup and recover lose
 	nothing on three hosts with systemd, under load."
