@@ -15,9 +15,9 @@ add_tier lab redis-containment 400 "On three Redis servers, and on two with a ti
 	requests, restricted users, wrong clocks, repairs, and the switch to the newest Redis and
 	Valkey, which is skipped without micromamba."
 add_tier lab redis-transfer 340 "Redis hosts fail over, catch up on a saturated link, rejoin with
-	TLS, and work with release 0.1.0."
+	TLS, and work with releases 0.1.0 and 0.4.0."
 add_tier packages,long redis-servers 200 "The fake log's tests and generated commands on each
-	supported Redis and Valkey, and an upgrade from 0.2.0. The newest servers are skipped
+	supported Redis and Valkey, and upgrades since 0.2.0. The newest servers are skipped
 	without micromamba. Size: 2,000 commands; with LONG=1, 10,000."
 add_tier lab redis-faults 250 "Redis under load, with a journal that fills, a partition and kills.
 	Size: 9 kills; with LONG=1, 201."
@@ -43,8 +43,8 @@ redis_selftests() { # size, timeout, parts, guest's options...
 
 # The longest tests come first.
 tier_redis() {
-	tests/redis/run "suite --quick" scripts clocks migration transfers identity failover admin \
-		backups cases countdown pipelines divergence convert expiry refusals reports \
+	tests/redis/run "suite --quick" scripts clocks lifetimes migration transfers identity failover \
+		admin backups cases countdown pipelines divergence convert expiry refusals reports \
 		demand subscribers states differential rules restarts verdicts versions watch blocking \
 		batches caching permissions skew switch
 }
@@ -82,13 +82,15 @@ tier_redis-clients() {
 }
 
 tier_redis-transfer() {
-	local conf tools module key=userspace/redis/build/tls.pem
+	local conf tools module previous key=userspace/redis/build/tls.pem
 	conf=$(tests/redis/lib/server.sh conf) && tools=$(tests/lab/released 0e419a1 tools) &&
 		module=$(tests/lab/released 0e419a1 module) &&
+		previous=$(tests/lab/released 3465a736 tools) &&
 		openssl req -x509 -newkey ed25519 -nodes -subj /CN=test -keyout $key -out $key \
 			2>/dev/null && chmod a+r $key || return
 	redis_selftests "$(sized full long)" 7200 \
-		"redis-failover redis-lag redis-released redis-transfer" --virtual-time \
+		"redis-failover redis-lag redis-released redis-upgrade redis-transfer" \
+		--virtual-time --file "$previous/redis/paxos.so:/previous/" \
 		--file $key:/ --file "$conf/redis.conf:/" --file userspace/redis/paxos.conf:/ \
 		--file "$tools/redis/paxos.so:/released/" --file "$module/paxos.ko:/released/"
 }
@@ -106,8 +108,8 @@ tier_redis-containment() {
 			[ $? = 77 ] || return
 		fi
 	done
-	redis_selftests lab 3600 "redis-containment redis-switch" --virtual-time --file $clock:/ \
-		"${files[@]}"
+	redis_selftests lab 3600 "redis-containment redis-switch redis-time" --virtual-time \
+		--file $clock:/ "${files[@]}"
 }
 
 redis_program() { # a server that lib/server.sh provides
@@ -156,7 +158,7 @@ tier_redis-servers() {
 		redis_tests_of $server || status=1
 	done
 	newer=$(redis_program redis-trixie) &&
-		NEWER_SERVER=$newer tests/redis/run transfers upgrade "upgrade 22fbbf82 3" \
+		NEWER_SERVER=$newer tests/redis/run transfers upgrade "upgrade "{"22fbbf82 3","3465a736 4"} \
 			"verdicts --locale" "differential "{2,3}" $(sized 2000 5000)" && return $status
 }
 

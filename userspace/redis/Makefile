@@ -34,7 +34,7 @@ paxos.so: $(objects) $(library)
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS)
 
 # standin.o defines the functions of lib/log/link.h, so the linker leaves out the library's.
-standin.so: $(objects) build/standin.o $(library)
+standin.so: $(objects) build/standin.o $(library) | build/boot.so build/wrongclock.so
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(shell $(PKG_CONFIG) --libs libxxhash)
 
 # The baseline for tests/redis/system/speed --checks: a function without effects replaces check_note().
@@ -47,6 +47,10 @@ $(library): FORCE
 
 build/standin.o: ../../tests/redis/lib/standin.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
+
+# The tests preload these into their servers.
+build/boot.so build/wrongclock.so: build/%.so: ../../tests/redis/lib/%.c | build
+	$(CC) -O2 -shared -fPIC -o $@ $<
 
 build/%.o: %.c | build
 	@mkdir -p $(@D)

@@ -28,6 +28,8 @@
 #include "divergence/check.h"
 #include "failover/health.h"
 #include "failover/sentinel.h"
+#include "expiry/clocks.h"
+#include "expiry/saved.h"
 #include "expiry/timeline.h"
 #include "info.h"
 #include "migrate/adopt.h"
@@ -273,6 +275,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	timer_start(0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
 	timeline_open();
+	saved_open();
+	clocks_open();
 	sync_open();
 	debug_open();
 	rules_open();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-// BullMQ for ../applications: node bullmq.js produce|work|check
+// BullMQ for ../applications: node bullmq.js produce|work|check|limit
 "use strict";
 const assert = require("assert");
 const fs = require("fs");
@@ -82,4 +82,18 @@ async function check() {
 	await checkBull();
 }
 
-({ produce, work, check })[process.argv[2]]();
+// Runs one job under a limiter, and prints when it began and how long the limiter told it to wait.
+async function limit() {
+	const queue = new Queue("limited", { connection });
+	const limiter = { max: 1, duration: Number(process.env.LIMIT_MS) };
+	const asked = Date.now(), wait = await queue.getRateLimitTtl();
+	let began;
+
+	await queue.add("job", {});
+	logged(new Worker("limited", async () => { began = Date.now(); }, { connection, limiter })).on("completed", () => {
+		console.log(JSON.stringify({ asked, wait, began }));
+		process.exit(0);
+	});
+}
+
+({ produce, work, check, limit })[process.argv[2]]();

@@ -81,7 +81,7 @@ scripts_agree() { rc 1 eval "return redis.call('set', 'third', cjson.encode(1 / 
 
 lock_is_extended() {
 	is OK rc 1 set lock 1 px 30000 &&
-		is 1 rc 2 eval "return redis.call('pexpire', KEYS[1], redis.call('pttl', KEYS[1]) + 1000)" 1 lock &&
+		rc 2 pexpire lock 1000 gt &&
 		sleep 2 && is "" rc 1 set lock 2 nx
 }
 
@@ -134,7 +134,7 @@ for servers in "1 2" "1 2 3"; do
 	ok "reads in transactions and scripts are tracked" caches_are_invalidated
 	ok "a server restarts with a wrong clock" restarts_with_wrong_clock
 	ok "its scripts have the same cjson settings" scripts_agree
-	ok "it does not shorten a lock that it extends" lock_is_extended
+	ok "it does not shorten a lock with GT" lock_is_extended
 	ok "timers run after the clock is set back" survives_clock_step
 	ok "a server without DEBUG loads a peer's snapshot" returns_without_debug
 	ok "a difference is noticed" diverges
@@ -145,7 +145,7 @@ done
 warns_of_missing_server() {
 	fresh_group && serve 1 && serve 2 && sleep 115 &&
 		comes_true 60 eval 'px 3 status kv | grep "no server answers on node 3"' &&
-		is OK rc 1 paxos.finalize 4 force && comes_true 10 lacks "no server answers" px 3 status kv
+		is OK rc 1 paxos.finalize 5 force && comes_true 10 lacks "no server answers" px 3 status kv
 }
 
 begin_redis "a third host that was not made a tie-breaker"

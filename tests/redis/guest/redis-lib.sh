@@ -12,12 +12,19 @@ keep=0
 redis_module=/paxos.so
 servers="1 2 3"
 
+# Like at, with a boot id for each node.  A node whose server has left no clock file gets a new one.
+on_own_boot() { # node command...
+	local id=/tmp/boot-id$1
+	[ -e "$id" ] && [ -e "/tmp/redis$1/dump.rdb.clock" ] || cat /proc/sys/kernel/random/uuid >"$id"
+	at "$1" unshare -m sh -c "mount --bind $id /proc/sys/kernel/random/boot_id && exec \"\$@\"" sh "${@:2}"
+}
+
 launch() { # node [command...]: starts its server, by that command
 	local node=$1 home=/tmp/redis$1
 	shift
 	mkdir -p "$home" && chown 65534 "$home" || return
 	# shellcheck disable=SC2086 # $redis_arguments has several words
-	at "$node" setpriv-full --reuid 65534 --regid $redis_users --clear-groups "$@" \
+	on_own_boot "$node" setpriv-full --reuid 65534 --regid $redis_users --clear-groups "$@" \
 		redis-server --port 6379 --bind 0.0.0.0 --protected-mode no --save "" --dir "$home" \
 		--pidfile "$home/pid" --logfile "$home/log" --daemonize yes \
 		--enable-debug-command yes --loadmodule $redis_module kv ${keep:+keep $keep} \

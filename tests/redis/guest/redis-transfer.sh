@@ -15,7 +15,7 @@ launch() { # node
 	local home=/tmp/redis$1
 	mkdir -p "$home" && chown 65534 "$home" || return
 	sed 's|/usr/lib/redis/modules||' /redis.conf /paxos.conf >"$home/conf"
-	at "$1" setpriv-full --reuid 65534 --regid "$redis_users" --clear-groups redis-server \
+	on_own_boot "$1" setpriv-full --reuid 65534 --regid "$redis_users" --clear-groups redis-server \
 		"$home/conf" --dir "$home" --pidfile "$home/pid" --logfile "$home/log" "${more[@]}"
 }
 

@@ -10,6 +10,7 @@ import struct
 import subprocess
 import tempfile
 import time
+import uuid
 
 import redis
 
@@ -101,6 +102,8 @@ class Servers:
         self.module = MODULE
         self.sample_arguments = True        # a released module does not know them
         self.process = {}
+        self.booted_s = {}      # when the monotonic clock of each host began
+        self.wrong_s = {}       # the errors of the hosts' wall clocks, from their next start
         self.configured = {}    # the text that configure() last wrote to each file
         self.plain = plain      # without the module
         program = program or os.environ.get("REDIS_SERVER") or next(filter(os.path.exists, PROGRAMS))
@@ -123,6 +126,13 @@ class Servers:
         while any(self.client(node).info("paxos")["paxos_rules"] != 2 for node in self.process):
             assert time.monotonic() < deadline, "the group was not finalized"
             time.sleep(0.02)
+
+    def await_clocks(self):
+        deadline = time.monotonic() + 60
+        for node in self.process:
+            while not self.client(node).info("paxos")["paxos_clocks_agree"]:
+                assert time.monotonic() < deadline, "the clocks do not agree"
+                time.sleep(0.02)
 
     def __exit__(self, *_):
         for node in list(self.process):
@@ -154,6 +164,8 @@ class Servers:
         """
         options = ["--port", self.port, "--bind", f"127.0.0.{node}", "--dir", self.place(node),
                    "--save", "", "--enable-debug-command", "yes", *self.options]
+        if node in self.wrong_s:
+            options += ["--jemalloc-bg-thread", "no"]       # see wrongclock.c
         files = {}
         if not self.plain:
             before, after = (SOURCE / "paxos.conf").read_text().split(SAMPLE_MODULE)
@@ -169,11 +181,25 @@ class Servers:
                 path.write_text(text)
         self.configured.update(files)
 
+    def environment(self, node):
+        """Each host has its own boot id and clocks.  It boots after power_off(), or if its files are gone."""
+        boot_id = pathlib.Path(self.folder, f"boot{node}")
+        if not boot_id.exists() or not os.path.exists(self.place(node)):
+            boot_id.write_text(f"{uuid.uuid4()}\n")
+            self.booted_s[node] = int(time.monotonic()) if node in self.booted_s else -1000 * node
+        added = {"LD_PRELOAD": f"{SOURCE}/build/boot.so", "BOOT_ID": str(boot_id), "BOOT_S": str(self.booted_s[node])}
+        if node in self.wrong_s:
+            added["LD_PRELOAD"] += f" {SOURCE}/build/wrongclock.so"
+            added["WRONG_S"] = str(self.wrong_s[node])
+        return {**os.environ, **added}
+
     def launch(self, node):
+        environment = None if self.plain else self.environment(node)
         os.makedirs(self.place(node), exist_ok=True)
         self.configure(node)
         with open(self.place(node, "output"), "a") as output:
-            self.process[node] = subprocess.Popen([self.program, self.conf(node)], stdout=output, stderr=output)
+            self.process[node] = subprocess.Popen([self.program, self.conf(node)], stdout=output, stderr=output,
+                                                  env=environment)
 
     def start(self, node):
         self.launch(node)
@@ -212,6 +238,16 @@ class Servers:
         process = self.process.pop(node)
         process.send_signal(signal.SIGKILL)
         process.wait()
+
+    def power_off(self, node):
+        """The next boot begins at a whole second, so it can count up to a second twice."""
+        if node in self.process:
+            self.kill(node)
+        pathlib.Path(self.folder, f"boot{node}").unlink(missing_ok=True)
+
+    def wipe(self, node):
+        self.power_off(node)
+        shutil.rmtree(self.place(node), ignore_errors=True)
 
     def cut(self, off=True):
         """No majority answers; or it does again."""

@@ -51,7 +51,7 @@ int main(int argc, char **argv)
 
 		model[name] = step / PHASE % 2 || !(random() % 4) ? 0 : 1 + random() % TIMES;
 		if (model[name])
-			countdown_set(&set, &name, sizeof(name), model[name]);
+			countdown_set(&set, &name, sizeof(name), model[name], TRUST_NONE);
 		else
 			countdown_remove(&set, countdown_find(&set, &name, sizeof(name)));
 		if (!(step % 500))

@@ -27,7 +27,6 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "../commands/alike.h"
 #include "../server/host.h"
 #include "../server/bytes.h"
 #include "../server/call.h"
@@ -518,17 +517,15 @@ static void *work(void *user)
 
 /* Consumes one command.  NULL if it must be sent alone. */
 static const struct command *joining(struct redis_ctx *ctx, struct reader *reader,
-				     struct queued *queued, uint64_t *growth)
+				     uint64_t *growth)
 {
 	const struct command *known = NULL;
 	struct entry_command command;
 
 	if (!entry_read_command(reader, &command))
 		return NULL;
-	if (request_may_join(ctx, command.argv, command.argc, growth)) {
+	if (request_may_join(ctx, command.argv, command.argc, growth))
 		known = command_find(command.argv[0]);
-		queued->needs_ttls |= alike_needs_ttls(known, command.argv, command.argc);
-	}
 	entry_free_command(&command);
 	return known;
 }
@@ -549,7 +546,7 @@ static bool take_batch(struct redis_ctx *ctx, struct reader *reader, struct queu
 		if (form & accepted_forms) {
 			*reader = after_set;
 		} else {
-			command = joining(ctx, reader, queued, &growth);
+			command = joining(ctx, reader, &growth);
 			if (!command)
 				return false;
 			accepted_forms |= access_is_unlimited() ? form : 0;

@@ -14,7 +14,6 @@ struct queued {
 	struct bytes logged;
 	struct bytes local;	/* each follows the number of logged commands before it */
 	uint32_t logged_count, local_count;
-	bool needs_ttls;	/* one of them does: see alike_needs_ttls() */
 };
 
 /* Counts a command, and returns the buffer to which the caller must append it. */

@@ -15,11 +15,9 @@
 #include "../log/read.h"
 #include "rejected.h"
 #include "request.h"
-#include "../commands/alike.h"
 #include "../commands/debug.h"
 #include "../commands/review.h"
 #include "../commands/script.h"
-#include "../log/rules.h"
 #include "session.h"
 #include "../snapshot/guard.h"
 #include "tracking.h"
@@ -85,8 +83,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	bool full = command->runs_others && memory_is_short() &&
 		    script_when_full(argv, argc) != SCRIPT_MAY_ADD;
 
-	bytes_put_u32(&operation, OPERATION_COMMAND | (full ? OPERATION_FULL : 0) |
-				  (alike_needs_ttls(command, argv, argc) ? rules_ttls_flag() : 0));
+	bytes_put_u32(&operation, OPERATION_COMMAND | (full ? OPERATION_FULL : 0));
 	if (command->runs_others)
 		access_put(&operation, ctx);
 	else

@@ -11,14 +11,12 @@
  */
 #include <stdlib.h>
 
-#include "../commands/alike.h"
 #include "../server/host.h"
 #include "access.h"
 #include "../server/call.h"
 #include "../log/entry.h"
 #include "memory.h"
 #include "../log/read.h"
-#include "../log/rules.h"
 #include "../log/run.h"
 #include "../server/clock.h"
 #include "../log/turn.h"
@@ -239,7 +237,7 @@ int transaction_batch(struct redis_ctx *ctx, struct queued *queued)
 {
 	struct exec *exec = must(calloc(1, sizeof(*exec)));
 
-	bytes_put_u32(&exec->head, OPERATION_EXEC | (queued->needs_ttls ? rules_ttls_flag() : 0));
+	bytes_put_u32(&exec->head, OPERATION_EXEC);
 	bytes_put_u32(&exec->head, 0);		/* no ACL rules, because it has no scripts */
 	exec->queued = *queued;
 	return submit(ctx, exec, redis.selected_db(ctx));
@@ -258,8 +256,7 @@ static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
 {
 	struct exec *exec = must(calloc(1, sizeof(*exec)));
 
-	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0) |
-				   (session->queued.needs_ttls ? rules_ttls_flag() : 0));
+	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0));
 	access_put(&exec->head, ctx);
 	exec->queued = session->queued;
 	session->queued = (struct queued){ 0 };
@@ -318,7 +315,6 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 	if (session->tracks &&
 	    (command->class == COMMAND_READ || command->readonly || command->runs_others))
 		tracking_collect(&session->read_keys, argv, argc);
-	session->queued.needs_ttls |= alike_needs_ttls(command, argv, argc);
 	session->grows |= command_may_grow(command, argc > 1 ? argv[1] : NULL);
 	session->writes |= command_may_write(command, argv[0], argc > 1 ? argv[1] : NULL);
 	return redis.answer_status(ctx, "QUEUED");

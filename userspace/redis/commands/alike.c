@@ -18,9 +18,13 @@
 #include "fields.h"
 #include "rewrite.h"
 #include "../log/run.h"
+#include "../snapshot/extra.h"
 
 #define SECONDS_MAX (INT64_MAX / 4000)	/* nothing overflows below */
 #define UNITS 4
+#define TIME_HOLD_MS 10000	/* part of rules 5; a longer step back comes from a wrong clock */
+
+static int64_t told_ms;		/* the last TIME in a script of the log */
 
 static const struct unit units[UNITS] = {
 	{ "ex", "expire ttl setex hexpire httl", true, true },
@@ -110,11 +114,6 @@ static bool may_compare(struct redis_string **argv, int argc)
 	return unit && unit->from_now;
 }
 
-bool alike_needs_ttls(const struct command *command, struct redis_string **argv, int argc)
-{
-	return command->runs_others || (command->alike && may_compare(argv, argc));
-}
-
 int64_t alike_moment(const struct unit *unit, int64_t value)
 {
 	return value * (unit->seconds ? 1000 : 1) + (unit->from_now ? run.clock_ms : 0);
@@ -152,11 +151,16 @@ static void expire(struct redis_filter *filter)
 /* paxos.compare PEXPIREAT key time option...: for a relative time with GT or LT. */
 static int expire_compared(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
+	enum comparison comparison = alike_comparison(argv + 4, argc - 4);
 	long long wanted;
+	int result;
 
 	if (!redis.to_integer(argv[3], &wanted))
-		remaining_align(ctx, argv[2], NULL, alike_comparison(argv + 4, argc - 4), wanted);
-	return call_through(ctx, argv + 1, argc - 1);
+		remaining_align(ctx, argv[2], NULL, comparison, wanted);
+	tracker_only_extend(comparison == COMPARISON_GREATER);
+	result = call_through(ctx, argv + 1, argc - 1);
+	tracker_only_extend(false);
+	return result;
 }
 
 /* SETEX key time value: becomes SET key value PXAT time. */
@@ -367,7 +371,7 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	/* The most distant times are stored unshifted. */
 	shifted = at < INT64_MAX / 2 + DEADLINE_SHIFT || (run.rules < 2 && call_mode != CALL_READ);
 	if (unit->from_now)
-		at = remaining_ms(ctx, argv[2], NULL, at) + (shifted ? 0 : DEADLINE_SHIFT);
+		at = remaining_ms(at) + (shifted ? 0 : DEADLINE_SHIFT);
 	else if (shifted)
 		at -= DEADLINE_SHIFT;
 	return redis.answer_integer(ctx, unit->seconds ? at / 1000 + (at % 1000 >= 500) : at);
@@ -378,19 +382,41 @@ static void now(struct redis_filter *filter)
 	filter_prefix(filter, "paxos.time");
 }
 
+/* Entries of different hosts are not in the order of their timestamps. */
+static int64_t script_time(void)
+{
+	if (run.rules < 5)
+		return run.clock_ms;
+	if (run.clock_ms > told_ms || run.clock_ms < told_ms - TIME_HOLD_MS)
+		told_ms = run.clock_ms;
+	return told_ms;
+}
+
 static int answer_time(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
+	long long ms = script_time();
 	char part[32];
 
 	redis.answer_array(ctx, 2);
-	redis.answer_text(ctx, part, snprintf(part, sizeof(part), "%lld",
-					      (long long)run.clock_ms / 1000));
-	return redis.answer_text(ctx, part, snprintf(part, sizeof(part), "%lld",
-						     (long long)run.clock_ms % 1000 * 1000));
+	redis.answer_text(ctx, part, snprintf(part, sizeof(part), "%lld", ms / 1000));
+	return redis.answer_text(ctx, part, snprintf(part, sizeof(part), "%lld", ms % 1000 * 1000));
+}
+
+static void save_time(struct bytes *bytes)
+{
+	bytes_put_u64(bytes, told_ms);
+}
+
+static void load_time(struct reader *reader)
+{
+	told_ms = read_u64(reader);
 }
 
 void alike_open(void)
 {
+	static struct extra extra = { .name = "paxos-time", .save = save_time, .load = load_time };
+
+	extra_register(&extra);
 	command_adapt("expire pexpire expireat pexpireat", expire);
 	command_adapt("ttl pttl expiretime pexpiretime", redirect_ttl);
 	command_adapt("setex psetex", setex);

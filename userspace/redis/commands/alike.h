@@ -24,8 +24,6 @@ const struct unit *alike_option(const struct redis_string *word);
 int64_t alike_moment(const struct unit *unit, int64_t value);
 /* The first GT or LT among these options. */
 enum comparison alike_comparison(struct redis_string **options, int count);
-/* True if the command's result may depend on remaining TTLs: see expiry/remaining.h. */
-bool alike_needs_ttls(const struct command *command, struct redis_string **argv, int argc);
 
 /* Tells command.c which commands are changed before they run, and makes those that replace some. */
 void alike_open(void);

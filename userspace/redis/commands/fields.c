@@ -103,7 +103,8 @@ static struct redis_reply *call_with(struct redis_ctx *ctx, const struct words *
 	return reply;
 }
 
-static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t stored)
+static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t stored,
+		     bool only_extend)
 {
 	struct hash_fields *same = named(words, stored), *others = named(words, stored);
 	struct redis_reply *reply;
@@ -114,7 +115,7 @@ static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t s
 	reply = call_with(ctx, words, stored);
 	hash_keep(ctx, others, HASH_WITH_DEADLINE);
 	tracker_set_fields(redis.selected_db(ctx), same, true);
-	tracker_set_fields(redis.selected_db(ctx), others, false);
+	tracker_set_fields(redis.selected_db(ctx), others, only_extend);
 	hash_free(same);
 	hash_free(others);
 	return call_answer(ctx, reply);
@@ -196,17 +197,15 @@ static int set(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	for (int i = 0; comparison && i < words.names; i++)
 		remaining_align(ctx, words.argv[1], words.argv[words.names_at + i], comparison,
 				stored);
-	return stored == OVER ? end_now(ctx, &words) : end_later(ctx, &words, stored);
+	return stored == OVER ? end_now(ctx, &words) :
+	       end_later(ctx, &words, stored, comparison == COMPARISON_GREATER);
 }
 
 /* Redis rounds the seconds of fields up, unlike those of keys. */
-static int64_t shift_back(struct redis_ctx *ctx, const struct words *words, int i, int64_t stored)
+static int64_t shift_back(const struct words *words, int64_t stored)
 {
-	struct redis_string *field = words->argv[words->names_at + i];
-	int64_t at = stored - DEADLINE_SHIFT;
+	int64_t at = words->unit->from_now ? remaining_ms(stored) : stored - DEADLINE_SHIFT;
 
-	if (words->unit->from_now)
-		at = remaining_ms(ctx, words->argv[1], field, stored);
 	return words->unit->seconds ? (at + 999) / 1000 : at;
 }
 
@@ -226,7 +225,7 @@ static int ask(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	for (size_t i = 0; i < redis.reply_length(reply); i++) {
 		int64_t stored = redis.reply_integer(redis.reply_element(reply, i));
 
-		redis.answer_integer(ctx, stored < 0 ? stored : shift_back(ctx, &words, i, stored));
+		redis.answer_integer(ctx, stored < 0 ? stored : shift_back(&words, stored));
 	}
 	redis.free_reply(reply);
 	return REDIS_OK;

@@ -159,7 +159,8 @@ struct countdown *countdown_find(const struct countdowns *set, const void *name,
 	return cell ? countdown_in(*cell) : NULL;
 }
 
-void countdown_set(struct countdowns *set, const void *name, size_t size, int64_t at)
+void countdown_set(struct countdowns *set, const void *name, size_t size, int64_t at,
+		   enum trust trust)
 {
 	uint64_t hash = hash_of(name, size), *cell = find_cell(set, hash, name, size);
 	struct countdown *countdown = cell ? countdown_in(*cell) : NULL;
@@ -169,6 +170,7 @@ void countdown_set(struct countdowns *set, const void *name, size_t size, int64_
 		countdown = redis.alloc(sizeof(*countdown) + size);
 		countdown->position = set->count;
 		countdown->size = size;
+		countdown->trust = TRUST_NONE;
 		memcpy(countdown->name, name, size);
 		set->longest = size > set->longest ? size : set->longest;
 		resize(set, set->count + 1);
@@ -177,6 +179,8 @@ void countdown_set(struct countdowns *set, const void *name, size_t size, int64_
 		fit_shard(shard);
 		add_cell(shard, (uint64_t)(uintptr_t)countdown << TAG_BITS | (uint16_t)hash);
 	}
+	set->late += (trust == TRUST_LATE) - (countdown->trust == TRUST_LATE);
+	countdown->trust = trust;
 	countdown->at = at;
 	sift(set, countdown, countdown->position);
 }
@@ -188,6 +192,7 @@ void countdown_remove(struct countdowns *set, struct countdown *countdown)
 
 	if (!countdown)
 		return;
+	set->late -= countdown->trust == TRUST_LATE;
 	hash = hash_of(countdown->name, countdown->size);
 	remove_cell(shard_of(set, hash), find_cell(set, hash, countdown->name, countdown->size));
 	last = set->heap[set->count - 1];

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A stored expiry time comes from the clock of one host, and an entry's time from that of another,
- * so their difference can be too small.  A script that extends a lock would then shorten it.
+ * A remaining TTL is the stored expiry time minus the wall clock, or in the log, minus the entry's
+ * timestamp.
  *
- * Instead, a read uses this host's countdown.  For an operation of the log, the client's host reads
- * its countdown for each key and hash field that the operation names.  A TTL that was set after the
- * last slot which that host had applied counts as whole.  All of these can only be too long.  The
- * table of recent TTLs decides results, so its size and hash are part of rules 4.
+ * The rest of this file executes the operations of module 0.4.0, which carry their proposer's
+ * countdown for each key and hash field that they name.  A TTL that was set after the last slot
+ * which that host had applied counts as whole.  The table of recent TTLs decides results, so its
+ * size and hash are part of rules 4.
  */
 #include <string.h>
 #include <sys/param.h>
@@ -23,8 +23,6 @@
 
 #define RECENT_BITS 12
 #define GOLDEN_RATIO 0x9e3779b97f4a7c15
-#define MEASURED_BYTES 16384	/* each measurement has a stored time and the ms that remain */
-#define HASHES_MAX 4		/* in one operation, whose later arguments may name their fields */
 
 static struct recent {
 	int64_t stored, ttl_ms;
@@ -43,78 +41,10 @@ static struct recent *recent_of(int64_t stored)
 
 void remaining_note(int64_t stored)
 {
-	if (run.rules >= 4)
+	if (run.rules == 4)
 		*recent_of(stored) = (struct recent){
 			stored, stored - DEADLINE_SHIFT - run.clock_ms, run.slot,
 		};
-}
-
-/* A countdown includes a millisecond for rounding. */
-static int64_t counted_ms(const struct countdown *countdown)
-{
-	return MAX(countdown->at - 1 - clock_steady_ms(), 0);
-}
-
-struct measuring {
-	struct bytes measured;
-	struct redis_string *hash[HASHES_MAX];	/* the latest arguments that have expiring fields */
-	size_t hashes;
-};
-
-static void measure(struct bytes *measured, int database, enum tracked kind,
-		    const struct countdown *countdown)
-{
-	if (!countdown || measured->size == MEASURED_BYTES)
-		return;
-	bytes_put_u64(measured, tracker_resolve(database, kind, countdown).stored);
-	bytes_put_u64(measured, counted_ms(countdown));
-}
-
-static void measure_fields(struct measuring *measuring, int database, struct redis_string *name)
-{
-	struct redis_string **hash = measuring->hash;
-
-	for (size_t i = 0; i < MIN(measuring->hashes, HASHES_MAX); i++)
-		measure(&measuring->measured, database, TRACKED_FIELDS,
-			tracker_find(database, hash[i], name));
-	if (!tracker_has_fields(database, name))
-		return;
-	hash += measuring->hashes++ % HASHES_MAX;
-	if (*hash)
-		redis.free_string(NULL, *hash);
-	*hash = redis.string_copy(NULL, name);
-}
-
-static void measure_argument(int database, const char *text, size_t size, void *user)
-{
-	struct measuring *measuring = user;
-	const struct countdowns *fields;
-	struct redis_string *name;
-
-	if (database >= tracker_databases())
-		return;
-	measure(&measuring->measured, database, TRACKED_KEYS,
-		countdown_find(tracker_set(database, TRACKED_KEYS), text, size));
-	fields = tracker_set(database, TRACKED_FIELDS);
-	if (!fields->count || size > fields->longest)
-		return;
-	name = redis.string(NULL, text, size);
-	measure_fields(measuring, database, name);
-	redis.free_string(NULL, name);
-}
-
-void remaining_attach(struct bytes *operation)
-{
-	struct measuring measuring = { 0 };
-	struct bytes *measured = &measuring.measured;
-
-	entry_visit_arguments(operation, measure_argument, &measuring);
-	for (size_t i = 0; i < MIN(measuring.hashes, HASHES_MAX); i++)
-		redis.free_string(NULL, measuring.hash[i]);
-	bytes_put_u64(operation, run_applied());
-	bytes_put(operation, measured->at, measured->size);
-	bytes_put_u32(operation, sizeof(uint64_t) + measured->size);
-	bytes_free(measured);
 }
 
 void remaining_begin(uint32_t operation, struct reader *reader)
@@ -153,19 +83,13 @@ static int64_t measured_ms(int64_t stored)
 	return longest;
 }
 
-int64_t remaining_ms(struct redis_ctx *ctx, const struct redis_string *key,
-		     const struct redis_string *field, int64_t stored)
+int64_t remaining_ms(int64_t stored)
 {
-	const struct countdown *countdown;
-	int64_t ms;
+	bool logged = call_mode == CALL_ENTRY || call_mode == CALL_SCRIPT;
+	int64_t measured = logged ? measured_ms(stored) : -1;
+	int64_t now = logged ? run.clock_ms : clock_wall_ms();
 
-	if (call_mode == CALL_ENTRY || call_mode == CALL_SCRIPT) {
-		ms = measured_ms(stored);
-		return ms >= 0 ? ms : MAX(stored - DEADLINE_SHIFT - run.clock_ms, 0);
-	}
-	countdown = tracker_find(redis.selected_db(ctx), key, field);
-	return countdown ? counted_ms(countdown) :
-			   MAX(stored - DEADLINE_SHIFT - clock_wall_ms(), 0);
+	return measured >= 0 ? measured : MAX(stored - DEADLINE_SHIFT - now, 0);
 }
 
 static bool accepts(enum comparison comparison, int64_t wanted, int64_t stored)

@@ -3,11 +3,15 @@
  * A snapshot has each key's stored expiry time, by the wall clock of the host that set it.  The
  * module adds the wall time of the save, from which the loader computes what is left.  Times by a
  * clock that is far from this host's are exceptions, which are listed with what is left of them.
+ *
+ * A second list has the times that are not confirmed.  Without that list, none is confirmed.
  */
 #include <stdlib.h>
 
 #include "../commands/deadline.h"
 #include "../server/clock.h"
+#include "../snapshot/extra.h"
+#include "clocks.h"
 #include "saved.h"
 #include "timeline.h"
 #include "tracker.h"
@@ -33,12 +37,14 @@ struct saving {
 };
 
 static struct summary loaded;
+static struct bytes unconfirmed;	/* sorted stored times, in the host's byte order */
 
+/* For stored times, and for exceptions, which begin with one. */
 static int by_stored(const void *left, const void *right)
 {
-	const struct exception *a = left, *b = right;
+	const int64_t *a = left, *b = right;
 
-	return (a->stored > b->stored) - (a->stored < b->stored);
+	return (*a > *b) - (*a < *b);
 }
 
 static struct exception *exception_for(const struct summary *summary, int64_t stored)
@@ -116,7 +122,7 @@ void saved_read(struct redis_io *io)
 {
 	size_t size;
 
-	saved_release();
+	redis.free(loaded.exceptions);
 	loaded.wall_ms = redis.load_unsigned(io);
 	loaded.exceptions = (struct exception *)redis.load_text(io, &size);
 	loaded.count = size / sizeof(*loaded.exceptions);
@@ -134,4 +140,50 @@ void saved_release(void)
 {
 	redis.free(loaded.exceptions);
 	loaded = (struct summary){ 0 };
+	bytes_free(&unconfirmed);
+}
+
+static void save_unconfirmed(struct bytes *bytes)
+{
+	bytes_put_u64(bytes, 0);	/* no key has this time; an empty list would mean no list */
+	for (int i = 0; i < tracker_databases() * TRACKED_KINDS; i++) {
+		int database = i / TRACKED_KINDS, kind = i % TRACKED_KINDS;
+		const struct countdowns *set = tracker_set(database, kind);
+
+		for (size_t j = 0; j < set->count; j++) {
+			int64_t stored;
+
+			if (set->heap[j]->trust != TRUST_NONE)
+				continue;
+			stored = tracker_resolve(database, kind, set->heap[j]).stored;
+			if (!clocks_confirm(stored, set->heap[j]->at))
+				bytes_put(bytes, &stored, sizeof(stored));
+		}
+	}
+	if (bytes->size / sizeof(int64_t) > tracker_count())
+		bytes->size = 0;
+	qsort(bytes->at, bytes->size / sizeof(int64_t), sizeof(int64_t), by_stored);
+}
+
+static void load_unconfirmed(struct reader *reader)
+{
+	bytes_free(&unconfirmed);
+	if (reader->left)
+		bytes_put(&unconfirmed, reader->at, reader->left);
+}
+
+bool saved_is_confirmed(int64_t stored)
+{
+	size_t count = unconfirmed.size / sizeof(stored);
+
+	return count && !bsearch(&stored, unconfirmed.at, count, sizeof(stored), by_stored);
+}
+
+void saved_open(void)
+{
+	static struct extra extra = {
+		.name = "paxos-unconfirmed", .save = save_unconfirmed, .load = load_unconfirmed,
+	};
+
+	extra_register(&extra);
 }

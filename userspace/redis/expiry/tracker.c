@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A countdown starts when this host applies the entry that sets the TTL, and runs on the steady
- * clock, so a wall clock that is wrong or jumps ends nothing early.
+ * clock, so a wall clock that is wrong or jumps ends nothing early.  A countdown that began late, as
+ * in a replay, is shortened once, as far as clocks.c allows.
  *
  * Every command that sets a TTL replaces the countdown, so it is correct whenever its key or field
  * has a TTL.  Otherwise it is stale and harmless.  Keyspace events remove the stale countdowns of
@@ -9,11 +10,14 @@
  */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "../clients/changes.h"
 #include "../commands/deadline.h"
 #include "../log/run.h"
 #include "../server/call.h"
+#include "../server/timer.h"
+#include "clocks.h"
 #include "expiry.h"
 #include "remaining.h"
 #include "saved.h"
@@ -22,10 +26,17 @@
 
 #define SWEPT_PER_FIELD 2	/* checked for each new one, which bounds the share of stale ones */
 #define SWEPT_PER_CALL 1024
+#define CORRECTED_PER_STEP 2048
 
 struct database {
 	struct countdowns set[TRACKED_KINDS];
 	size_t swept;		/* the position of the sweep in the heap of fields */
+	size_t corrected[TRACKED_KINDS];	/* the same for the correction, in each heap */
+};
+
+struct end {
+	int64_t at;		/* by the steady clock */
+	bool confirmed;		/* the stored time is: see clocks.c */
 };
 
 /* The key that is being renamed, moved or copied. */
@@ -40,6 +51,8 @@ static struct {
 	struct source source;
 	struct redis_ctx *ctx;	/* separate, because call_ctx is in use during events */
 	struct bytes name;	/* a buffer for name_of() */
+	bool only_extend;
+	uint64_t correction;	/* its timer */
 } tracker;
 
 int tracker_databases(void)
@@ -100,11 +113,6 @@ static int64_t stored_for(int database, struct redis_string *key, struct redis_s
 	return deadline_of(ctx_for(database), key, field);
 }
 
-bool tracker_has_fields(int database, struct redis_string *key)
-{
-	return hash_expires(ctx_for(database), key);
-}
-
 struct target tracker_resolve(int database, enum tracked kind, const struct countdown *countdown)
 {
 	struct target target = { .key = countdown->name, .key_size = countdown->size };
@@ -146,43 +154,90 @@ void tracker_sweep(void)
 		sweep(database, SWEPT_PER_CALL);
 }
 
-static void start(int database, const struct redis_string *key, const struct redis_string *field,
-		  int64_t at)
+/* True if the set has more late countdowns. */
+static bool correct_some(int database, enum tracked kind)
 {
+	struct countdowns *set = tracker_set(database, kind);
+	size_t *next = &tracker.database[database].corrected[kind];
+
+	for (size_t left = CORRECTED_PER_STEP; left && set->late; left--) {
+		struct countdown *countdown = set->heap[++*next % set->count];
+		int64_t stored, at;
+
+		if (countdown->trust != TRUST_LATE)
+			continue;
+		stored = tracker_resolve(database, kind, countdown).stored;
+		at = stored ? MIN(countdown->at, clocks_end(stored)) : countdown->at;
+		countdown_set(set, countdown->name, countdown->size, at, TRUST_CONFIRMED);
+		expiry_expect(at);
+	}
+	return set->late;
+}
+
+static void continue_correction(struct redis_ctx *ctx, void *user)
+{
+	tracker_correct();
+}
+
+void tracker_correct(void)
+{
+	for (int i = 0; clocks_agree() && i < tracker.databases * TRACKED_KINDS; i++) {
+		if (correct_some(i / TRACKED_KINDS, i % TRACKED_KINDS)) {
+			timer_restart(&tracker.correction, 1, continue_correction);
+			return;
+		}
+	}
+}
+
+static void start(int database, const struct redis_string *key, const struct redis_string *field,
+		  int64_t stored, struct end end)
+{
+	bool late = !clocks_agree() || end.at > clocks_end(stored);
 	size_t size;
 	const void *name = name_of(key, field, &size);
 
-	countdown_set(set_for(database, field), name, size, at);
-	expiry_expect(at);
+	countdown_set(set_for(database, field), name, size, end.at,
+		      !end.confirmed ? TRUST_NONE : late ? TRUST_LATE : TRUST_CONFIRMED);
+	expiry_expect(end.at);
 }
 
 /* By the current entry.  The steady clock rounds down, so add a millisecond. */
-static int64_t when_set(int64_t stored)
+static struct end when_set(int64_t stored)
 {
-	return stored - DEADLINE_SHIFT - run.clock_ms + timeline_applied() + 1;
+	return (struct end){
+		stored - DEADLINE_SHIFT - run.clock_ms + timeline_applied() + 1, run.confirmed,
+	};
+}
+
+/* @other may be NULL. */
+static struct end not_before(struct end end, const struct countdown *other)
+{
+	if (!other)
+		return end;
+	return (struct end){ MAX(end.at, other->at), end.confirmed && other->trust != TRUST_NONE };
 }
 
 /*
  * The source's countdown continues, because another host's clock may have set the time.  The
  * destination has already dropped its own, so it cannot be mistaken for a source of the same name.
  */
-static int64_t when_moved(struct redis_string *field, int64_t stored)
+static struct end when_moved(struct redis_string *field, int64_t stored)
 {
 	const struct source *source = &tracker.source;
-	int64_t at = INT64_MIN;
+	struct end end = { INT64_MIN, true };
 	struct countdown *from;
 
 	if (source->key && source->database >= 0) {
 		from = tracker_find(source->database, source->key, field);
-		at = from ? from->at : at;
+		end = not_before(end, from);
 		countdown_remove(set_for(source->database, field), from);
 	}
 	for (int i = 0; source->key && source->database < 0 && i < tracker.databases; i++) {
 		from = tracker_find(i, source->key, field);
-		if (from && from->at > at && stored_for(i, source->key, field) == stored)
-			at = from->at;
+		if (from && stored_for(i, source->key, field) == stored)
+			end = not_before(end, from);
 	}
-	return at > INT64_MIN ? at : when_set(stored);
+	return end.at > INT64_MIN ? end : when_set(stored);
 }
 
 enum origin { ORIGIN_SET, ORIGIN_MOVED, ORIGIN_LOADED };
@@ -190,19 +245,28 @@ enum origin { ORIGIN_SET, ORIGIN_MOVED, ORIGIN_LOADED };
 static void track(int database, struct redis_string *key, struct redis_string *field,
 		  int64_t stored, enum origin origin)
 {
+	struct end end;
+
 	if (stored <= DEADLINE_SHIFT || origin == ORIGIN_MOVED)
 		countdown_remove(set_for(database, field), tracker_find(database, key, field));
 	if (stored <= DEADLINE_SHIFT)
 		return;
 	if (origin == ORIGIN_LOADED) {
-		start(database, key, field, saved_end(stored));
+		end = (struct end){ saved_end(stored), saved_is_confirmed(stored) };
 	} else {
 		changes_ttl(database, key, stored);
 		if (origin == ORIGIN_SET)
 			remaining_note(stored);
-		start(database, key, field,
-		      origin == ORIGIN_MOVED ? when_moved(field, stored) : when_set(stored));
+		end = origin == ORIGIN_MOVED ? when_moved(field, stored) : when_set(stored);
 	}
+	if (tracker.only_extend)
+		end = not_before(end, tracker_find(database, key, field));
+	start(database, key, field, stored, end);
+}
+
+void tracker_only_extend(bool on)
+{
+	tracker.only_extend = on;
 }
 
 void tracker_set_key(int database, struct redis_string *key, int64_t stored)
@@ -212,13 +276,13 @@ void tracker_set_key(int database, struct redis_string *key, int64_t stored)
 
 void tracker_set_fields(int database, const struct hash_fields *fields, bool only_extend)
 {
-	int64_t at = when_set(fields->stored);
+	struct end end = when_set(fields->stored);
 
 	for (size_t i = 0; i < fields->count; i++) {
 		const struct countdown *old = tracker_find(database, fields->key, fields->names[i]);
 
-		start(database, fields->key, fields->names[i],
-		      only_extend && old && old->at > at ? old->at : at);
+		start(database, fields->key, fields->names[i], fields->stored,
+		      only_extend ? not_before(end, old) : end);
 	}
 	if (fields->count) {
 		changes_ttl(database, fields->key, fields->stored);

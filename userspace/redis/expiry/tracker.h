@@ -23,6 +23,10 @@ void tracker_copying(const struct redis_string *source);
 void tracker_set_key(int database, struct redis_string *key, int64_t stored);
 /* The current entry gives @fields their time.  With @only_extend, no countdown is shortened. */
 void tracker_set_fields(int database, const struct hash_fields *fields, bool only_extend);
+/* While this is on, no key's countdown is shortened: GT may compare the times of two clocks. */
+void tracker_only_extend(bool on);
+/* Shortens the countdowns that began late, in the background, while the clocks agree. */
+void tracker_correct(void);
 /* @database is -1 for all. */
 void tracker_flushed(int database, bool async);
 void tracker_swapped(int first, int second);
@@ -36,8 +40,6 @@ struct countdowns *tracker_set(int database, enum tracked kind);
 /* The countdown of a key, or of its @field if that is not NULL.  NULL if there is none. */
 struct countdown *tracker_find(int database, const struct redis_string *key,
 			       const struct redis_string *field);
-/* True if @key is a hash with expiring fields.  Only for servers that have those. */
-bool tracker_has_fields(int database, struct redis_string *key);
 struct target tracker_resolve(int database, enum tracked kind, const struct countdown *countdown);
 size_t tracker_count(void);
 

@@ -30,9 +30,11 @@ enum operation {
 	OPERATION_RULES_3 = 1 << 10,
 	OPERATION_RULES_4 = 1 << 11,
 	OPERATION_RULES_5 = 1 << 13,
+	/* Since rules 5: a peer's clock confirms the entry's timestamp: see expiry/clocks.c. */
+	OPERATION_CONFIRMED = 1 << 14,
 	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4 |
-			  OPERATION_RULES_5,
-	/* Since rules 4: it has measured TTLs: see expiry/remaining.h. */
+			  OPERATION_RULES_5 | OPERATION_CONFIRMED,
+	/* Only from module 0.4.0: it has measured TTLs: see expiry/remaining.c. */
 	OPERATION_TTLS = 1 << 12,
 	/* It ends with a profile: see profile.h. */
 	OPERATION_PROFILE = 1 << 15,

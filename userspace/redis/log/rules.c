@@ -20,6 +20,7 @@
 
 #include "../clients/command.h"
 #include "../clients/request.h"
+#include "../expiry/clocks.h"
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../server/host.h"
@@ -94,12 +95,8 @@ static uint32_t flags_of(unsigned int version)
 
 uint32_t rules_flags(void)
 {
-	return flags_of(rules.version);
-}
-
-uint32_t rules_ttls_flag(void)
-{
-	return rules.version >= 4 ? OPERATION_TTLS : 0;
+	return flags_of(rules.version) |
+	       (rules.version >= 5 && clocks_confirmed() ? OPERATION_CONFIRMED : 0);
 }
 
 /* Module 0.2.0 does not state its version in hellos and snapshots, so 0 means 2. */
@@ -125,6 +122,7 @@ void rules_note_origin(uint64_t origin)
 void rules_note_operation(uint32_t operation)
 {
 	run.operations++;
+	run.confirmed = operation & OPERATION_CONFIRMED;
 	run.rules = operation & OPERATION_RULES_5 ? 5 : operation & OPERATION_RULES_4 ? 4 :
 		    operation & OPERATION_RULES_3 ? 3 : operation & OPERATION_RULES_2 ? 2 : 1;
 	if (run.rules >= 2)
@@ -232,7 +230,7 @@ static const char *find_danger(void)
 	silent = take_census(&status.kernel).silent;
 	if (!silent)
 		return "";
-	return formatted("the group keeps rules 1, because no server answers on node %u: check gid-snapshots on both hosts; only if it has no server, run PAXOS.FINALIZE 4 FORCE",
+	return formatted("the group keeps rules 1, because no server answers on node %u: check gid-snapshots on both hosts; only if it has no server, run PAXOS.FINALIZE 5 FORCE",
 			 silent);
 }
 

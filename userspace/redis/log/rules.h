@@ -22,8 +22,6 @@ bool rules_finalized(void);
 const char *rules_warning(void);
 /* The flags for a new operation. */
 uint32_t rules_flags(void);
-/* The additional flag for one that needs remaining TTLs. */
-uint32_t rules_ttls_flag(void);
 
 /* Marks the random origin of this process as that of a current module. */
 uint64_t rules_mark_origin(uint64_t origin);

@@ -18,6 +18,7 @@ extern struct run {
 	uint64_t entries, operations;
 	unsigned int rules;	/* of the operation that is being executed: see rules.c */
 	bool applying;		/* @slot is only partly executed */
+	bool confirmed;		/* OPERATION_CONFIRMED */
 	bool full;		/* OPERATION_FULL */
 	struct parts parts;	/* of operations that are not complete yet */
 } run;

@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "../../lib/log/outbox.h"
+#include "../expiry/clocks.h"
 #include "../expiry/expiry.h"
-#include "../expiry/remaining.h"
 #include "../failover/report.h"
 #include "../server/host.h"
 #include "../snapshot/away.h"
@@ -49,8 +49,6 @@ void write_add(struct client *client, struct bytes *operation)
 	int error;
 
 	expiry_before_write(operation);
-	if (word & OPERATION_TTLS)
-		remaining_attach(operation);
 	if (rules_finalized()) {
 		word |= rules_flags() | profile_attach(operation);
 		write_u32(operation->at, word);
