@@ -178,7 +178,7 @@ static bool propose_next(struct outbox *outbox, struct sent *sent)
 			return false;
 		write_bytes(value + ENTRY_HEAD_BYTES, sent->data + ENTRY_HEAD_BYTES + offset, size);
 	}
-	head.clock_ms = wall_clock_ms();
+	head.clock_ms = outbox->clock_ms ? outbox->clock_ms() : wall_clock_ms();
 	entry_write_head(value, outbox->format, &head);
 	if (!sent->number)
 		sent->after = outbox->chosen;

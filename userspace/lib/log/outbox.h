@@ -35,6 +35,7 @@ struct outbox {
 	/* -ETIMEDOUT: the outcome is unknown.  Otherwise the value is never applied. */
 	void (*failed)(void *context, void *request, int error, const char *why);
 	void *context;
+	int64_t (*clock_ms)(void);	/* optional: replaces the wall clock in timestamps */
 	bool repeats;		/* the owner calls outbox_dropped(), so long values need no limit */
 
 	uint64_t chosen;	/* optional: a slot that the owner knows to be chosen */

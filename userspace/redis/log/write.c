@@ -32,6 +32,7 @@ struct outbox write_outbox = {
 	.format = &entry_format,
 	.timeout_us = LOG_TIMEOUT_MS * 1000,
 	.failed = fail,
+	.clock_ms = clocks_timestamp,
 };
 
 const char *write_open(void)
