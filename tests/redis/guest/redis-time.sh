@@ -12,11 +12,11 @@ starts() { group_for_servers && serve_all && comes_true 20 is 5 about 1 rules_ve
 
 # Afterwards the token is 6 s old.
 misses_token() {
-	kill_server 2 && is OK rc 1 set token valid ex 16 && ends=$(rc 1 pexpiretime token) && saved 1 &&
-		sleep 6 && serve 2 && comes_true 10 is valid rc 2 get token
+	kill_server 2 && is OK rc 1 set token valid ex 16 && rc 1 pexpiretime token >/tmp/ends &&
+		saved 1 && sleep 6 && serve 2 && comes_true 10 is valid rc 2 get token
 }
 
-left_ms() { echo $((ends - ${EPOCHREALTIME/./} / 1000)); }
+left_ms() { echo $(($(</tmp/ends) - ${EPOCHREALTIME/./} / 1000)); }
 
 reads_ttl() { # command...
 	local most ttl
