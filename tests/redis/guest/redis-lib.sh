@@ -12,10 +12,11 @@ keep=0
 redis_module=/paxos.so
 servers="1 2 3"
 
-# Like at, with a boot id for each node.  A node whose server has left no clock file gets a new one.
+# Like at, with a boot id for each node.  A node whose server has left no files gets a new one.
 on_own_boot() { # node command...
-	local id=/tmp/boot-id$1
-	[ -e "$id" ] && [ -e "/tmp/redis$1/dump.rdb.clock" ] || cat /proc/sys/kernel/random/uuid >"$id"
+	local id=/tmp/boot-id$1 home=/tmp/redis$1
+	[[ -e $id && (-e $home/log || -e $home/pid || -e $home/dump.rdb.clock) ]] ||
+		cat /proc/sys/kernel/random/uuid >"$id"
 	at "$1" unshare -m sh -c "mount --bind $id /proc/sys/kernel/random/boot_id && exec \"\$@\"" sh "${@:2}"
 }
 
