@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * A countdown starts when this host applies the entry that sets the TTL, and runs on the steady
- * clock, so a wall clock that is wrong or jumps ends nothing early.  A countdown that began late, as
- * in a replay, is shortened once, as far as clocks.c allows.
+ * clock, so a wall clock that is wrong or jumps ends nothing early.  A countdown that began late,
+ * as in a replay, is shortened once, as far as clocks.c allows.
  *
  * Every command that sets a TTL replaces the countdown, so it is correct whenever its key or field
  * has a TTL.  Otherwise it is stale and harmless.  Keyspace events remove the stale countdowns of
