@@ -183,7 +183,7 @@ ok "the host serves the group's data once the backup is renamed" follows_advice
 
 wiped_server_returns() {
 	local joining
-	new_group --for redis --gid $redis_users && serve_all && counts 1 5 5 && saved 1 && saved 3 &&
+	new_group --for redis --gid "$redis_users" && serve_all && counts 1 5 5 && saved 1 && saved 3 &&
 		kill_server 2 && rebuild 2 && rm -r /tmp/redis2 || return
 	join 2 10.1.0.1 & joining=$!
 	comes_true 20 px 2 -j status kv && launch 2 && wait $joining && counts 2 1 6 && settled 3 1 2 3

@@ -10,9 +10,6 @@
 /* A node takes a peer for unreachable at times if the peer's timeout is that much longer. */
 #define ELECTION_RATIO_MAX 4ull
 
-#define for_each_profile(at, list) \
-	for (const struct paxos_profile *at = (list); at < (list) + PAXOS_PROFILES; at++)
-
 const struct paxos_profile *profile_of(const struct paxos_profile *list, uint16_t node)
 {
 	int at = node ? paxos_profile_index(list, htole16(node)) : -1;
@@ -64,14 +61,14 @@ const struct paxos_profile *profile_common_access(const struct paxos_profile *li
 {
 	const struct paxos_profile *common = NULL;
 
-	for_each_profile(at, list) {
+	for (const struct paxos_profile *at = list; at < list + PAXOS_PROFILES; at++) {
 		int balance = 0;
 
 		if (!is_server(at) || !profile_gid(at))
 			continue;
-		for_each_profile(other, list)
-			if (is_server(other))
-				balance += grants(other, at) ? 1 : -1;
+		for (unsigned int i = 0; i < PAXOS_PROFILES; i++)
+			if (is_server(&list[i]))
+				balance += grants(&list[i], at) ? 1 : -1;
 		if (balance >= 0 && (!common || is_preferred(at, common)))
 			common = at;
 	}
@@ -93,7 +90,9 @@ static const char *kind_of(const struct paxos_profile *profile)
 	if (profile->kernel)
 		return profile->kernel == PAXOS_KERNEL_MACHINE ? "kernel = machine" :
 								 "kernel = exclusive";
-	return profile->flags & PAXOS_PROFILE_EXCLUSIVE ? "locks = yes" : "neither locks nor kernel";
+	if (profile->flags & PAXOS_PROFILE_EXCLUSIVE)
+		return "locks = yes";
+	return "neither locks nor kernel";
 }
 
 void profile_list_conflicts(const struct ipc_status *status, FILE *file)
@@ -101,7 +100,7 @@ void profile_list_conflicts(const struct ipc_status *status, FILE *file)
 	const struct paxos_profile *own = status->profile, *common = profile_common_access(own);
 	uint32_t own_ms = le32toh(own->election_ms);
 
-	for_each_profile(at, status->profile) {
+	for (const struct paxos_profile *at = own; at < own + PAXOS_PROFILES; at++) {
 		uint32_t ms = le32toh(at->election_ms);
 		uint16_t node = le16toh(at->node);
 
@@ -113,9 +112,10 @@ void profile_list_conflicts(const struct ipc_status *status, FILE *file)
 		else if (ms > ELECTION_RATIO_MAX * own_ms || own_ms > ELECTION_RATIO_MAX * ms)
 			fprintf(file, "; node %u has election = %u, but node %u has %u", node, ms,
 				status->node, own_ms);
-		else if (common && is_server(at) && !grants(at, common) && !has_claimed(status, node))
-			fprintf(file, "; node %u needs gid = %s%s, as node %u has", node, common->gid,
-				common->flags & PAXOS_PROFILE_SNAPSHOTS ? " and gid-snapshots = yes" : "",
-				le16toh(common->node));
+		else if (common && is_server(at) && !grants(at, common) &&
+			 !has_claimed(status, node))
+			fprintf(file, "; node %u needs gid = %s%s, as node %u has", node,
+				common->gid, common->flags & PAXOS_PROFILE_SNAPSHOTS ?
+				" and gid-snapshots = yes" : "", le16toh(common->node));
 	}
 }

@@ -12,7 +12,7 @@ const struct paxos_profile *profile_of(const struct paxos_profile *list, uint16_
 bool profile_is_tie_breaker(const struct paxos_profile *profile);
 /* The name or number of its gid; NULL if it has none, or that is unknown. */
 const char *profile_gid(const struct paxos_profile *profile);
-/* A server whose gid and gid-snapshots at least half of the servers share; NULL if there is none. */
+/* A server whose gid and gid-snapshots at least half of the servers share, or NULL. */
 const struct paxos_profile *profile_common_access(const struct paxos_profile *list);
 /* Writes the settings that conflict, in parts that begin with "; ". */
 void profile_list_conflicts(const struct ipc_status *status, FILE *file);
