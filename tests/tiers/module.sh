@@ -48,7 +48,7 @@ add_tier check inherit 40 "A wiped host returns with its settings, and a mistake
 add_tier lab enroll 120 "create and join when they are repeated, killed at each step, concurrent,
 	run on wiped hosts, or combined with the commands of the tier upkeep."
 add_tier lab upkeep 300 "key rotate, resize, backup and recover lose nothing under load, and resume
-	after a kill at each step. The procedures also run beside hosts of 0.3.0."
+	after a kill at each step. The procedures also run beside released hosts."
 add_tier lab slab-mutant 60 "The guest of the tier selftests exposes a module that writes to freed
 	memory."
 add_tier long detours 500 "A bad link leaves 0.8 of the rate with that link cut. Neither loss on all
@@ -200,6 +200,8 @@ tier_detours() {
 tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }
 
 tier_upkeep() {
-	in_guest stock lab 1800 upkeep --virtual-time --memory 1536 &&
-		{ skip_without history "procedures beside 22fbbf82" || with_module stock tests/system/upgrade/procedures; }
+	in_guest stock lab 1800 upkeep --virtual-time --memory 1536 || return
+	skip_without history "procedures beside released hosts" && return
+	with_module stock tests/system/upgrade/procedures 22fbbf82 &&
+		with_module stock tests/system/upgrade/procedures 3465a736
 }
