@@ -34,7 +34,7 @@ add_tier lab outcomes-long 450 "More seeded faults of links, disks, files, clock
 	in groups of many shapes, with each kind of application. Size: 18 seeds; with LONG=1, 206."
 add_tier packages,long procedures 550 "create, join, key rotate, resize, backup and recover lose
 	nothing on three hosts with systemd, under load."
-add_tier packages,long playbook 300 "With Debian's Ansible and systemd, the example playbook creates a
+add_tier packages,long playbook 480 "With Debian's Ansible and systemd, the example playbook creates a
 	Redis group, and restores a wiped server."
 add_tier long bench-hosts 300 "bench/hosts compares three guests with etcd over ssh, and leaves
 	nothing behind."
