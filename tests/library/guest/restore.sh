@@ -14,6 +14,7 @@ finds_the_slot() {
 		is OK ask 1 SET long "$(printf %040000d 0)" && is OK ask 1 SAVE &&
 		px 1 learn kv --since "$since" --count 1 | tee -a /tmp/notes >/tmp/found &&
 		grep '^[0-9]*  [-0-9]* [0-9:]* +0000  node 1  SET a bad' /tmp/found &&
+		px 1 learn kv --since "$since +0000" --count 1 | cmp - /tmp/found &&
 		px 1 learn kv --decode | grep -c '(part 1 of 2) SET long 0' &&
 		px 1 learn kv --decode -j | grep -F '"values":[{"value":"SET a good\r\n"}]'
 }

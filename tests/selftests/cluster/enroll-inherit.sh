@@ -19,7 +19,7 @@ with_roles() {
 wiped_server() {
 	rebuild 2 && app_is absent && refuses 5 "Unix group app, which this host lacks" join 2 10.1.0.3 &&
 		[ ! -e "$(conf 2)" ] && app_is 2345 && join 2 10.1.0.3 && as_app 2 2345 propose kv hello &&
-		is 7 field 2 priority && settled 3 1 2 3
+		is 7 field 2 priority && settled 3 1 2 3 && lacks 'correct the peer' on 2 status kv
 }
 
 is_tie_breaker() { is true field "$1" never_lead && is true field "$1" keep_copy && is null field "$1" gid; }

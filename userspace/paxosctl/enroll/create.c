@@ -95,7 +95,7 @@ static int check_new(const struct host *host, const struct layout *layout, bool 
 
 	if (!host_owns_disk(host) && (has_run(layout->cluster, layout->node) ||
 				      has_run(conf->add.cluster, conf->add.node ?: conf->node)))
-		return fail(EXIT_REFUSED, "this host has run group %s before, but %s does not hold its node, and no member answers: repeat this command when one does. For a new, empty group, run paxosctl retire %s on every host, and use a new key in place of %s",
+		return fail(EXIT_REFUSED, "this host has run group %s before, but %s does not hold its node, and no member answers: repeat this command when one does. For a new, empty group, run paxosctl retire %s on every host, and delete %s if it remains",
 			    conf->group, conf->add.device, conf->group, conf->add.key_file);
 	if (host->list.peers == 1 && !new_key)
 		return fail(EXIT_REFUSED, "%s exists, so group %s may exist too, and a single host could begin a second log: run paxosctl join %s HOST, or remove the key to create a new, empty group",
@@ -209,7 +209,7 @@ static int find_group(struct host *host, bool has_key)
 		return code;
 	for (unsigned int i = listed; i < roster->seeds; i++)
 		if (!roster->answered[i])
-			return fail(EXIT_REFUSED, "the node at %s %shas a member at this host's address, so group %s may exist: copy its key from there and %s, or stop that node",
+			return fail(EXIT_REFUSED, "the node at %s %shas a member at this host's address, so group %s may exist: copy its key from there and %s. For a new, empty group, retire or stop that node instead",
 				    address_print(&roster->seed[i], text),
 				    has_key ? "is not listed, but " : "", host->conf.group,
 				    has_key ? "run paxosctl join" : "repeat this command");

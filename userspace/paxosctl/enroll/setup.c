@@ -50,7 +50,7 @@ int host_check_erase(const struct host *host, const char *why)
 
 	if (!ipc_status(host->ipc, host->conf.group, &status) &&
 	    (!host_holds(host, status.cluster) || status.node != host->disk.node))
-		return fail(EXIT_REFUSED, "node %u of group %s runs on %s, but %s does not hold it: correct --device, or stop that node if its disk is lost",
+		return fail(EXIT_REFUSED, "node %u of group %s runs on %s, but %s does not hold it: correct --device, move the journal with paxosctl resize, or stop that node if its disk is lost",
 			    status.node, status.group, status.device, device);
 	if (!host->disk.node || host->force)
 		return EXIT_DONE;

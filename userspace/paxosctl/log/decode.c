@@ -83,7 +83,15 @@ void decode_json(json_t *json, struct decoded decoded)
 bool decode_parse_time(struct value *value)
 {
 	static const char *const formats[] = { TIME_FORMAT, "%Y-%m-%d %H:%M", "%Y-%m-%d", NULL };
+	struct tm zoned = { 0 };
+	const char *rest = strptime(value->text, TIME_FORMAT " %z", &zoned);
+	long offset = zoned.tm_gmtoff;
 
+	/* This is the form that is printed. */
+	if (rest && !*rest && timegm(&zoned) > offset) {
+		*(int64_t *)value->field = (timegm(&zoned) - offset) * 1000;
+		return true;
+	}
 	for (const char *const *format = formats; *format; format++) {
 		struct tm local = { .tm_isdst = -1 };
 		const char *end = strptime(value->text, *format, &local);

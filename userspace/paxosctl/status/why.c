@@ -368,6 +368,9 @@ static void say_refused(json_t *list, const struct ipc_status *status,
 	address_print(&stray->address, address);
 	switch (stray->refusal) {
 	case PAXOS_REFUSAL_UNKNOWN:
+		/* A node that waits keeps sending.  This one may have been removed since. */
+		if (status->election_ms && stray->ago_ms > 2 * status->election_ms)
+			break;
 		say(list, "%s claims to be node %u, which is not a member; to add it: paxosctl member add %s %u %s",
 		    address, stray->node, status->group, stray->node, address);
 		break;
@@ -433,6 +436,15 @@ static void say_broken(json_t *list, const struct ipc_status *status,
 			    at->node);
 }
 
+/* Members send to a rebuilt host's old node until they learn of its removal. */
+static bool may_be_predecessor(const struct ipc_status *status, uint16_t node)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->node == node && at->member && (status->voter || peer_is_up(at)))
+			return false;
+	return node < status->node;
+}
+
 static void say_strays(json_t *list, const struct ipc_status *status)
 {
 	for (unsigned int kind = 1; kind <= IPC_STRAY_KINDS; kind++) {
@@ -443,7 +455,7 @@ static void say_strays(json_t *list, const struct ipc_status *status)
 			continue;
 		if (kind == PAXOS_STRAY_CLUSTER)
 			say_foreign(list, status, stray);
-		else if (kind == PAXOS_STRAY_NODE)
+		else if (kind == PAXOS_STRAY_NODE && !may_be_predecessor(status, stray->node))
 			say(list, "%s mistakes this node (%u) for node %u: correct the peer address on that host",
 			    address_print(&stray->address, address), status->node, stray->node);
 		else if (kind == PAXOS_STRAY_REFUSED)
