@@ -40,6 +40,12 @@ class Needed(dict):
     stderr = '{"warning":{"message":"do not stop this host: group kv needs it; see paxosctl status"}}\n'
 
 
+class KeepsLog(dict):
+    """The shape of a result that comes with the warning that --force has emptied nothing."""
+    stderr = ('{"warning":{"message":"group made exists, and keeps its log: --force does not empty it. '
+              'For a new, empty group, first run paxosctl retire made on every host"}}\n')
+
+
 NO_KEY = "paxosctl: warning: without --key-file, any host on the network can read and change the log\n"
 
 
@@ -667,7 +673,12 @@ STORY = [
     (1, "config new /dev/vda 10.1.0.1 --output /tmp/spare.conf", 2, "exists"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img --size 16M --for raw "
         "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, OnTmpfs(ENROLLED)),
-    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --force", 0, {**ENROLLED, "changed": False}),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --force", 0, KeepsLog(ENROLLED, changed=False)),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --single-copy refuse", 2, "single-copy differs"),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --service app --single-copy x", 1, "single-copy"),
+    (2, "join /tmp/two/made.conf 10.1.0.1:7470 --server --tie-breaker", 1, "cannot be combined"),
+    (2, "join /tmp/two/made.conf 10.1.0.1:7470 --key-file /tmp/made.key --single-copy refuse --service app",
+     5, "no unit app"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --tie-breaker 10.1.0.9", 1, "several listed hosts"),
     (2, "join /tmp/two/made.conf 10.1.0.1:7470 --device /tmp/two.img --size 16M --for raw --gid 1234 "
         "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, OnTmpfs(ENROLLED)),
