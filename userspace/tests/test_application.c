@@ -24,6 +24,7 @@ static unsigned int commands_sent;
 static uint64_t clock_us;
 static void (*later)(void);	/* changes the group at @later_us */
 static uint64_t later_us;
+static uint64_t members_slot;
 
 uint64_t now_us(void)
 {
@@ -85,6 +86,15 @@ int ipc_claim_del(struct ipc *ipc, const char *name, const char *claim, uint32_t
 
 int ipc_member_change(struct ipc *ipc, const struct ipc_member_change *change)
 {
+	return 0;
+}
+
+int ipc_member_list(struct ipc *ipc, const char *name, struct ipc_peer **list, unsigned int *count,
+		    uint64_t *slot)
+{
+	*list = NULL;
+	*count = 0;
+	*slot = members_slot;
 	return 0;
 }
 
@@ -493,6 +503,12 @@ static void test_fatal_entry(void)
 	two->claim[0] = crashed;
 	three->claims = 0;
 	prints("status kv", EXIT_DONE, "skip-entry 90.2-100-");
+
+	scene = "an entry that a former member may have applied";
+	members_slot = 95;
+	never_prints("status kv", "skip-entry");
+	prints("status kv", EXIT_DONE, "a removed or rebuilt host");
+	members_slot = 0;
 
 	scene = "an entry that a server may have applied";
 	strcpy(two->claim[0].report.error, "has not finished applying slot 90");

@@ -4,11 +4,13 @@
  * themselves, so the remedy is to make them work, and never to do that in their place.
  */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../../lib/health.h"
 #include "../../lib/log/reporter.h"
 #include "../../lib/log/skip.h"
+#include "../cli/connection.h"
 #include "../status/why.h"
 #include "advice.h"
 #include "application.h"
@@ -33,6 +35,21 @@ static uint32_t unapplied_operation(const struct replica *replica, uint64_t slot
 	const char *error = replica->up ? replica_error(replica) : NULL;
 
 	return error && reporter_slot(error) == slot ? reporter_unfinished_value(error) : 0;
+}
+
+/* A host that was removed or rebuilt after @slot no longer reports what it has applied. */
+static bool has_same_members_since(const struct ipc_status *status, uint64_t slot)
+{
+	struct ipc_peer *members;
+	unsigned int count;
+	uint64_t changed;
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	if (!ipc || ipc_member_list(ipc, status->group, &members, &count, &changed))
+		return false;
+	free(members);
+	return changed < slot;
 }
 
 /*
@@ -64,6 +81,10 @@ static void advise_entry(json_t *list, const struct ipc_status *status,
 		say(list, "Redis on node %u has stopped in slot %" PRIu64
 		    ", which node %u may have acknowledged: start every node and server, with the version and at least the memory that it had; see RECOVERY in paxos-redis(7)",
 		    failed->node, slot, doubtful->node);
+	else if (!has_same_members_since(status, slot))
+		say(list, "Redis on node %u has stopped in slot %" PRIu64
+		    ", which a removed or rebuilt host may have acknowledged: start the server with that host's version and memory; see RECOVERY in paxos-redis(7)",
+		    failed->node, slot);
 	else
 		say(list, "Redis on node %u has stopped in entry %" PRIu64 ".%" PRIu32
 		    ": only if every server crashes there at each start, stop the clients, add the same module argument \"%s %s\" on all hosts, and start the servers",
