@@ -16,6 +16,7 @@
 #include "../server/host.h"
 #include "../server/timer.h"
 #include "index.h"
+#include "review.h"
 
 #define INDEXES_MAX 64
 #define BYTES_MAX (128 << 20)	/* of all cached indexes but the largest */
@@ -32,6 +33,15 @@ struct index {
 	bool idle;
 	bool announced;			/* it has the members of the running SADD or SMOVE */
 	struct index *next;
+};
+
+static const struct {
+	const char *list, *find;
+} commands[] = {
+	[REDIS_KEY_EMPTY] = { "keys", "exists" },
+	[REDIS_KEY_SET] = { "smembers", "sismember" },
+	[REDIS_KEY_HASH] = { "hkeys", "hexists" },
+	[REDIS_KEY_ZSET] = { "zrange", "zscore" },
 };
 
 static struct index *cached;		/* the most recently used is first */
@@ -143,12 +153,13 @@ static void add_string(struct index *index, const struct redis_string *string)
 
 static struct redis_reply *read_all(struct redis_ctx *ctx, const struct index *index)
 {
+	const char *command = commands[index->type].list;
+
 	if (!index->key)
-		return call_plain(ctx, "KEYS", "Ec", "*");
+		return call_plain(ctx, command, "Ec", "*");
 	if (index->type == REDIS_KEY_ZSET)
-		return call_plain(ctx, "ZRANGE", "Escc", index->key, "0", "-1");
-	return call_plain(ctx, index->type == REDIS_KEY_SET ? "SMEMBERS" : "HKEYS", "Es",
-			  index->key);
+		return call_plain(ctx, command, "Escc", index->key, "0", "-1");
+	return call_plain(ctx, command, "Es", index->key);
 }
 
 /* @all is an array of strings.  The server's parser would take longer than all the rest. */
@@ -205,6 +216,12 @@ size_t index_size(struct redis_ctx *ctx, struct redis_string *key, enum redis_ke
 	return key ? call_key_length(ctx, key, type, REDIS_READ) : redis.db_size(ctx);
 }
 
+const char *index_refusal(enum redis_key_type type)
+{
+	return review_presence(command_named(commands[type].list)) ?:
+	       review_presence(command_named(commands[type].find));
+}
+
 struct index *index_get(struct redis_ctx *ctx, struct redis_string *key, enum redis_key_type type,
 			size_t size)
 {
@@ -233,14 +250,13 @@ void index_put(struct index *index)
 
 static bool exists(struct redis_ctx *ctx, const struct index *index, const struct member *member)
 {
-	const char *command = index->type == REDIS_KEY_SET ? "SISMEMBER" :
-			      index->type == REDIS_KEY_ZSET ? "ZSCORE" : "HEXISTS";
+	const char *command = commands[index->type].find;
 	size_t size = member->size;
 	struct redis_reply *reply;
 	bool found;
 
 	reply = index->key ? call_plain(ctx, command, "Esb", index->key, member->text, size) :
-			     call_plain(ctx, "EXISTS", "Eb", member->text, size);
+			     call_plain(ctx, command, "Eb", member->text, size);
 	found = redis.reply_type(reply) == REDIS_REPLY_STRING || redis.reply_integer(reply) == 1;
 	redis.free_reply(reply);
 	return found;

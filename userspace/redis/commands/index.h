@@ -28,7 +28,9 @@ void index_open(void);
 void index_forget(void);
 /* The number of members of @key, or of keys if it is NULL.  0 if its type is not @type. */
 size_t index_size(struct redis_ctx *ctx, struct redis_string *key, enum redis_key_type type);
-/* @size is the result of index_size(), and not 0.  Change no data until index_put(). */
+/* NULL, or an error if some host has renamed a command that an index of @type needs. */
+const char *index_refusal(enum redis_key_type type);
+/* Needs no refusal, and a nonzero @size from index_size().  Change no data until index_put(). */
 struct index *index_get(struct redis_ctx *ctx, struct redis_string *key, enum redis_key_type type,
 			size_t size);
 void index_put(struct index *index);

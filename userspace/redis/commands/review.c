@@ -313,6 +313,11 @@ bool review_call(struct redis_filter *filter, const struct command *command, boo
 	return !why;
 }
 
+const char *review_presence(const struct command *command)
+{
+	return check_presence(command, &profile_current);
+}
+
 void review_nested(struct redis_filter *filter)
 {
 	const struct command *command;
@@ -324,7 +329,7 @@ void review_nested(struct redis_filter *filter)
 	command = command_find(redis.filter_get(filter, 0));
 	if (!command || !command_is_required(command))
 		return;
-	why = check_presence(command, &profile_current);
+	why = review_presence(command);
 	if (why)
 		review_refuse(filter, why);
 }

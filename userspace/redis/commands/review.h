@@ -17,6 +17,8 @@ const char *review_request(struct redis_ctx *ctx, const struct command *command,
 bool review_call(struct redis_filter *filter, const struct command *command, bool script);
 /* The same for a command that the module substitutes or calls. */
 void review_nested(struct redis_filter *filter);
+/* NULL, or the error if the operation that is being executed may not use @command. */
+const char *review_presence(const struct command *command);
 /* Stops the host if @reply to the entry's last command is an error that only this host got. */
 void review_reply(struct redis_reply *reply);
 

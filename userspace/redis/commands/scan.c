@@ -175,6 +175,7 @@ static int run_scan(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct scan scan = { 0 };
 	struct redis_reply *reply;
+	const char *why;
 	size_t size;
 	int cursor;
 
@@ -193,7 +194,10 @@ static int run_scan(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	cursor = scan.key ? 3 : 2;
 	parse(&scan, argv + cursor, argc - cursor);
 	size = index_size(ctx, scan.key, scan.kind.type);
-	if (size)
+	why = size ? index_refusal(scan.kind.type) : NULL;
+	if (why && run.rules >= 5)
+		return redis.answer_error(ctx, why);
+	if (size && !why)
 		walk(ctx, &scan, size);
 	else
 		answer(ctx, &scan, 0, NULL, 0);

@@ -123,8 +123,7 @@ static void shuffle(struct item *items, size_t count)
 
 /*
  * A member that is not chosen yet.  The first one after a random hash would favor those that follow
- * large gaps, so a random number of members is skipped.  NULL if the index is empty, because a
- * command that it needs is renamed.
+ * large gaps, so a random number of members is skipped.
  */
 static struct member *draw(struct redis_ctx *ctx, struct index *index)
 {
@@ -135,31 +134,24 @@ static struct member *draw(struct redis_ctx *ctx, struct index *index)
 	random = (random ^ random >> 27) * 0x94d049bb133111eb;
 	random ^= random >> 31;
 	member = index_seek(ctx, index, random >> (64 - INDEX_HASH_BITS));
-	if (!member && !index_seek(ctx, index, 0))
-		return NULL;
 	for (int skip = random % SKIP_MAX; !member || skip-- > 0 || member->chosen;)
 		member = member ? index_next(ctx, index, member) : index_seek(ctx, index, 0);
 	return member;
 }
 
-static bool sample_index(struct redis_ctx *ctx, struct index *index, size_t want,
+static void sample_index(struct redis_ctx *ctx, struct index *index, size_t want,
 			 struct args *sample)
 {
 	struct member **members = must(calloc(want + 1, sizeof(*members)));
 
 	for (size_t i = 0; i < want; i++) {
 		members[i] = draw(ctx, index);
-		if (!members[i]) {
-			free(members);
-			return false;
-		}
 		members[i]->chosen = true;
 		args_add(sample, redis.string(NULL, members[i]->text, members[i]->size));
 	}
 	for (size_t i = 0; i < want; i++)
 		members[i]->chosen = false;
 	free(members);
-	return true;
 }
 
 /*
@@ -174,13 +166,12 @@ static bool sample_take(struct redis_ctx *ctx, struct redis_string *key, size_t 
 	struct redis_reply *all;
 	struct item *items;
 
-	if (size > INDEX_SMALL && want <= size / SKIP_MAX) {
+	if (size > INDEX_SMALL && want <= size / SKIP_MAX && !index_refusal(type)) {
 		struct index *index = index_get(ctx, key, type, size);
-		bool sampled = sample_index(ctx, index, want, sample);
 
+		sample_index(ctx, index, want, sample);
 		index_put(index);
-		if (sampled)
-			return true;
+		return true;
 	}
 	all = key ? call_plain(ctx, "SMEMBERS", "Es", key) : call_plain(ctx, "KEYS", "Ec", "*");
 	if (!reply_is_array(all)) {

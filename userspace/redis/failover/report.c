@@ -12,6 +12,7 @@
 #include "../log/reached.h"
 #include "../log/rules.h"
 #include "../log/run.h"
+#include "../server/renamed.h"
 #include "../server/timer.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
@@ -27,7 +28,7 @@ static const char *find_warning(void)
 {
 	if (saving_problem()[0])
 		return saving_problem();
-	return saving_trim_problem() ?: rules_warning() ?: input_problem();
+	return saving_trim_problem() ?: rules_warning() ?: input_problem() ?: renamed_warning();
 }
 
 void report_update(void)

@@ -80,9 +80,10 @@ void reached_open(void)
 	if (!record->sealed && (!known || memcmp(boot, record->boot, sizeof(boot))))
 		record->slot = UINT64_MAX;
 	memcpy(record->boot, boot, sizeof(boot));
-	if (record->suspect_slot && record->suspect_slot <= record->slot)
+	/* paxosctl does not name the entry if any host is in doubt, or is down. */
+	if (record->suspect_slot)
 		redis.log(NULL, "warning",
-			  "paxos: the previous server stopped in entry %s, which may have been acknowledged: see RECOVERY in paxos-redis(7)",
+			  "paxos: the previous server stopped in entry %s, which may have been acknowledged: run paxosctl status, and see RECOVERY in paxos-redis(7)",
 			  skip_value(SKIP_ENTRY, record->suspect_slot,
 				     record->suspect_operation).text);
 	record->suspect_slot = 0;

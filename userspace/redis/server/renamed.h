@@ -10,5 +10,7 @@
 bool renamed_is(const char *name, size_t size);
 /* Logs what does not work.  NULL, or why the module cannot work at all. */
 const char *renamed_check(void);
+/* NULL, or a serious loss that renamed_check() has found. */
+const char *renamed_warning(void);
 
 #endif
