@@ -22,7 +22,8 @@ static u32 part_length(u32 size, u32 index)
 
 /*
  * The parts of different checkpoints must never be mixed.  A CRC would not prevent that, because it
- * is the same for all states of one size that end with a CRC of their own.
+ * is the same for all states of one size that end with a CRC of their own.  This hash is part of
+ * the log's format; README.md states the risk of a collision.
  */
 u32 sm_digest(const u8 *data, u32 length)
 {
@@ -97,7 +98,8 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 	sm->changed = checkpoint->base;
 	sm->cost = checkpoint->cost;
 	sm->freed = checkpoint->cost;
-	sm->restoring = 0;
+	sm->activity = SM_FOLLOWING;
+	sm->search_from = 0;
 	sm->history.overruled = 0;
 	sm_updates_restored(sm, known);
 	return true;
@@ -121,9 +123,11 @@ static bool compare(struct sm *sm, const u8 *part, u64 base)
 		}
 		memcpy(&history->writers, part, sizeof(history->writers));
 		history->part = sm->next;
-		sm->next = base + 1;
-		if (sm_is_comparing(sm))
+		if (base < sm->slot) {
+			sm->activity = SM_COMPARING;
+			sm->next = base + 1;
 			return false;
+		}
 	}
 	c->differs = history->writers.history != sm->writers.history;
 	history->part = 0;
@@ -171,12 +175,12 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 	struct sm_checkpoints *c = &sm->checkpoints;
 	u32 index = le16_to_cpu(header->index);
 
-	if (of->base >= sm->next || is_outdated(sm, of->base) || of->base + 1 < sm->restoring ||
+	if (of->base >= sm->next || is_outdated(sm, of->base) || of->base + 1 < sm->search_from ||
 	    of->size < sm_prefix(sm) || supersedes(&c->partial, of))
 		return true;
-	if (sm->restoring && sm_is_too_large(sm, of))
+	if (sm_is_restoring(sm) && sm_is_too_large(sm, of))
 		return !sm_fail(sm, SM_FAULT_LOG, -EOVERFLOW);
-	if (!index && !sm->restoring && !sm_is_raw(sm) &&
+	if (!index && !sm_is_restoring(sm) && !sm_is_raw(sm) &&
 	    (supersedes(of, &c->partial) || !was_seen(c, 0)) && !compare(sm, data, of->base))
 		return true;
 	if (supersedes(of, &c->partial)) {
@@ -189,18 +193,18 @@ bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data
 		c->seen[index / 8] |= 1u << index % 8;
 		c->missing--;
 		c->due_ms = 0;
-		if (sm->restoring)
+		if (sm_is_restoring(sm))
 			memcpy(c->buffer + index * SM_PART_BYTES, data, length);
 	}
-	if (c->missing || (sm->restoring && sm_digest(c->buffer, of->size) != of->digest))
+	if (c->missing || (sm_is_restoring(sm) && sm_digest(c->buffer, of->size) != of->digest))
 		return true;
-	if (sm->restoring && !restore(sm, &c->partial))
+	if (sm_is_restoring(sm) && !restore(sm, &c->partial))
 		return false;
 	/* Other hosts will begin with this checkpoint, so it overrules the slots before it. */
 	if (c->differs) {
 		sm->history.overruled = sm->next;
 		sm->slot = of->base;
-		sm_search(sm, of->base + 1);
+		sm_search(sm, SM_OVERRULED, of->base + 1);
 		return true;
 	}
 	c->previous = c->newest;

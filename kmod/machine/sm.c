@@ -19,11 +19,19 @@ void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 
 	sm->ops = *ops;
 	sm->ctx = ctx;
 	sm->magic = SM_MAGIC ^ port_crc(ops->name, strlen(ops->name));
+	sm->activity = SM_FOLLOWING;
 	sm->next = 1;
 	sm->shared.ring = ring;
 	sm->updates.nonce = nonce;
 	sm->checkpoints.buffer = buffer;
 	sm->space.interval = sm_is_raw(sm) ? INTERVAL_RAW : INTERVAL;
+}
+
+static void follow(struct sm *sm)
+{
+	sm->activity = SM_FOLLOWING;
+	sm->next = sm->slot + 1;
+	sm->search_from = 0;
 }
 
 /* The node has stopped.  The machine continues at @sm->next when sm_look() is called again. */
@@ -37,12 +45,14 @@ void sm_detach(struct sm *sm)
 	/* A salvage may discard any slot that is not applied, including a checkpoint's parts. */
 	for (lane = 0; lane < SM_LANES; lane++)
 		sm->flight[lane].slot = 0;
-	if (sm->restoring || sm->checkpoints.newest.slot > sm->slot)
+	if (sm_is_restoring(sm) || sm->checkpoints.newest.slot > sm->slot)
 		sm_checkpoints_forget(sm);
-	sm->next = sm->slot + 1;
 	sm->history.part = 0;
 	/* An overruled state stays unusable until it is restored. */
-	sm->restoring = sm->history.overruled ? sm->next : 0;
+	if (sm->activity == SM_OVERRULED)
+		sm_search(sm, SM_OVERRULED, sm->slot + 1);
+	else
+		follow(sm);
 }
 
 /* Record the result of an attempt at slot @sm->next.  Returns true if it is an error. */
@@ -56,10 +66,11 @@ bool sm_fail(struct sm *sm, enum sm_fault fault, int error)
 /* ---- the log ---- */
 
 /* Read the log from slot @first, and restore the first complete checkpoint. */
-void sm_search(struct sm *sm, u64 first)
+void sm_search(struct sm *sm, enum sm_activity why, u64 first)
 {
+	sm->activity = why;
 	sm->next = first;
-	sm->restoring = first;
+	sm->search_from = first;
 	sm->confirmed.began_ms = 0;
 	sm_checkpoints_forget(sm);
 }
@@ -69,9 +80,9 @@ void sm_trimmed(struct sm *sm, u64 first)
 {
 	sm->error = 0;
 	/* A checkpoint with a later base exists, so the one that is compared no longer matters. */
-	if (sm_is_comparing(sm)) {
+	if (sm->activity == SM_COMPARING) {
 		sm->history.writers = sm->writers;
-		sm->next = sm->slot + 1;
+		follow(sm);
 		return;
 	}
 	sm->next = first;
@@ -79,7 +90,7 @@ void sm_trimmed(struct sm *sm, u64 first)
 	if (first == 2)
 		sm->slot = 1;
 	else
-		sm_search(sm, first);
+		sm_search(sm, sm->activity == SM_OVERRULED ? SM_OVERRULED : SM_SEARCHING, first);
 }
 
 /* Returns the type of the entry, -EPROTONOSUPPORT or -EINVAL. */
@@ -134,11 +145,12 @@ static bool apply_value(struct sm *sm, const u8 *value, u32 length)
 	sm->stray |= type < 0;
 	/* Another application's log must not be written to or trimmed.  Skip a stray value. */
 	if (type < 0)
-		return sm->used || sm->restoring || !sm_fail(sm, SM_FAULT_LOG, -EMEDIUMTYPE);
+		return sm->used || sm_is_restoring(sm) || !sm_fail(sm, SM_FAULT_LOG, -EMEDIUMTYPE);
 	sm->used = true;
 	skip = sm_header_size(sm, type);
 	if (type != SM_PART)
-		return sm->restoring || sm_updates_apply(sm, &header, value + skip, length - skip);
+		return sm_is_restoring(sm) ||
+		       sm_updates_apply(sm, &header, value + skip, length - skip);
 	return sm_part_apply(sm, &header, value + skip, length - skip);
 }
 
@@ -149,7 +161,8 @@ static void replay_slot(struct sm *sm, const u8 *value, u32 length)
 
 	if (type >= 0 && type != SM_PART)
 		sm_updates_replay(&sm->history.writers, &header, sm->next);
-	sm->next++;
+	if (++sm->next > sm->slot)
+		follow(sm);
 }
 
 /*
@@ -159,24 +172,25 @@ static void replay_slot(struct sm *sm, const u8 *value, u32 length)
  */
 bool sm_apply(struct sm *sm, const u8 *value, u32 length)
 {
-	bool searching = sm->restoring;
+	enum sm_activity before = sm->activity;
 
 	if (sm_is_halted(sm))
 		return false;
 	sm->error = 0;
-	if (sm_is_comparing(sm)) {
+	if (sm->activity == SM_COMPARING) {
 		replay_slot(sm, value, length);
 		return true;
 	}
 	if (length && !apply_value(sm, value, length))
 		return !sm->error;
-	if (!searching && (sm->restoring || sm_is_comparing(sm)))
-		return true;
-	if (!searching) {
+	if (before == SM_FOLLOWING) {
+		/* A comparison or a search has begun, and has set the next slot. */
+		if (sm->activity != SM_FOLLOWING)
+			return true;
 		sm->slot = sm->next;
 		sm->cost += sm_cost(length);
 	}
-	sm->next = (sm->restoring ? sm->next : sm->slot) + 1;
+	sm->next = (sm_is_restoring(sm) ? sm->next : sm->slot) + 1;
 	return true;
 }
 
@@ -263,7 +277,7 @@ bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 	for (lane = 0; lane < SM_LANES; lane++)
 		if (sm_is_settled(sm, lane) && now_ms >= sm->flight[lane].resume_ms)
 			sm->flight[lane].resume_ms = 0;
-	if (sm->reading.began_ms && !sm->restoring && sm_is_settled(sm, SM_LANE_BARRIER)) {
+	if (sm->reading.began_ms && !sm_is_restoring(sm) && sm_is_settled(sm, SM_LANE_BARRIER)) {
 		sm->confirmed = sm->reading;
 		sm->reading.began_ms = 0;
 	}
@@ -325,7 +339,7 @@ static bool lacks_checkpoint(const struct sm *sm)
 {
 	u64 end = sm->flight[SM_LANE_BARRIER].slot;
 
-	return sm->restoring && end + 1 >= sm->restoring && sm->next > end &&
+	return sm_is_restoring(sm) && end + 1 >= sm->search_from && sm->next > end &&
 	       sm->next > sm->view.commit && sm->view.serves && !sm->checkpoints.partial.size;
 }
 
@@ -376,7 +390,7 @@ static enum paxos_machine_phase phase_of(const struct sm *sm)
 		return PAXOS_MACHINE_HALTED;
 	if (!sm->view.members)
 		return PAXOS_MACHINE_DETACHED;
-	if (sm->restoring)
+	if (sm_is_restoring(sm))
 		return PAXOS_MACHINE_RESTORING;
 	if (!has_caught_up(sm) || sm->error || !sm->space.size ||
 	    (sm->checkpoints.error && !sm_space_for_updates(sm)))

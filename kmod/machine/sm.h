@@ -109,6 +109,14 @@ struct sm_space {
 /* What a machine is stuck at.  paxos_machine_info.error has the number. */
 enum sm_fault { SM_FAULT_LOG, SM_FAULT_READ, SM_FAULT_APPLY, SM_FAULT_RESTORE };
 
+/* What a machine does with the next slot.  README.md has the transitions and the invariants. */
+enum sm_activity {
+	SM_FOLLOWING,	/* applies it */
+	SM_COMPARING,	/* has applied it, and reads it again to check a checkpoint */
+	SM_SEARCHING,	/* looks for a checkpoint, because a slot that it needs is trimmed */
+	SM_OVERRULED,	/* looks for a checkpoint, because one contradicts its state */
+};
+
 struct sm {
 	struct paxos_machine_ops ops;
 	void *ctx;
@@ -116,13 +124,14 @@ struct sm {
 	u32 magic;
 	struct sm_shared shared;
 
+	enum sm_activity activity;
 	u64 next;			/* the slot to pass to sm_apply() */
 	u32 offset;			/* bytes of its batch that are already applied */
 	u64 slot;			/* the last slot that was applied */
 	u64 changed;			/* no later slot has changed the state */
 	u64 cost;			/* of the log through @slot */
 	u64 freed;			/* of @cost, by this node's trims */
-	u64 restoring;			/* the log's first slot during a search, or 0 */
+	u64 search_from;		/* the first slot of the current search, or 0 */
 	bool used;			/* the log has had a valid entry */
 	bool stray;			/* it has had an invalid one */
 	int error;			/* why slot @next was not applied */
@@ -140,7 +149,7 @@ struct sm {
 	struct sm_pace pace;
 };
 
-/* Does the caller have its own entry format? */
+/* Does the caller have its own entry format?  README.md lists the differences. */
 static inline bool sm_is_raw(const struct sm *sm)
 {
 	return sm->ops.parse;
@@ -170,10 +179,10 @@ static inline bool sm_works(const struct sm *sm)
 	       (!sm_is_raw(sm) || sm->used || (searched && !sm->stray));
 }
 
-/* Is the machine reading applied slots again, to compare a checkpoint with them? */
-static inline bool sm_is_comparing(const struct sm *sm)
+/* Must the machine restore a checkpoint before it can apply a slot? */
+static inline bool sm_is_restoring(const struct sm *sm)
 {
-	return sm->next <= sm->slot;
+	return sm->activity == SM_SEARCHING || sm->activity == SM_OVERRULED;
 }
 
 /* The machine can continue only with a log that is unchanged through this slot. */
@@ -256,7 +265,7 @@ u64 sm_trim_point(const struct sm *sm);
 int sm_explain(const struct sm *sm, char *text, size_t size);
 
 /* Internal. */
-void sm_search(struct sm *sm, u64 first);
+void sm_search(struct sm *sm, enum sm_activity why, u64 first);
 void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_header *header,
 		  u32 length);
 bool sm_updates_are_valid(const u8 *data, u32 length);

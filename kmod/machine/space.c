@@ -183,9 +183,12 @@ u64 sm_trim_point(const struct sm *sm)
 		return c->previous.base;
 	/*
 	 * The journal can reclaim space during an outage only in a log that has been trimmed
-	 * before.  All of the log must have been read, since it may be foreign.
+	 * before, so trim slot 1, which holds no entry.  All of the log must have been read, since
+	 * it may be foreign.
 	 */
-	return sm->view.trim_due && durable && sm->slot >= durable;
+	if (sm->view.trim_due && durable && sm->slot >= durable)
+		return 1;
+	return 0;
 }
 
 /*

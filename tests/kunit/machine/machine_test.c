@@ -3,7 +3,7 @@
 #include <kunit/test.h>
 #include <linux/mm.h>
 
-#include "../../../kmod/machine/sm.h"
+#include "activity.h"
 
 #define STATE_MAX	(2 * SM_PART_BYTES)	/* with the writers, that makes three parts */
 #define ENTRIES_MAX	160
@@ -100,6 +100,37 @@ static void open_as(struct host *host, u16 node)
 	sm_init(&host->sm, &ops, host, NONCE * ++bench->opens, host->ring, host->buffer);
 }
 
+static void check_activity(const struct sm *sm, enum sm_activity from, enum activity_event event)
+{
+	KUNIT_EXPECT_TRUE(bench->test, activity_may_change(from, event, sm->activity));
+	KUNIT_EXPECT_TRUE(bench->test, activity_invariants_hold(sm));
+}
+
+static bool pass_slot(struct sm *sm, const u8 *value, u32 length)
+{
+	enum sm_activity from = sm->activity;
+	bool more = sm_apply(sm, value, length);
+
+	check_activity(sm, from, ON_APPLY);
+	return more;
+}
+
+static void pass_trim(struct sm *sm, u64 first)
+{
+	enum sm_activity from = sm->activity;
+
+	sm_trimmed(sm, first);
+	check_activity(sm, from, ON_TRIMMED);
+}
+
+static void detach(struct sm *sm)
+{
+	enum sm_activity from = sm->activity;
+
+	sm_detach(sm);
+	check_activity(sm, from, ON_DETACH);
+}
+
 /* Apply the log as far as possible. */
 static const struct paxos_machine_info *follow(struct host *host)
 {
@@ -108,7 +139,7 @@ static const struct paxos_machine_info *follow(struct host *host)
 	sm_look(&host->sm, &host->view);
 	while (host->sm.next <= bench->top) {
 		entry = bench->log[host->sm.next];
-		if (!sm_apply(&host->sm, entry->value, entry->length))
+		if (!pass_slot(&host->sm, entry->value, entry->length))
 			break;
 	}
 	sm_exchange(&host->sm);
@@ -174,7 +205,7 @@ static const char *text_of(struct host *host)
 static const char *restored_from(u64 base)
 {
 	open_as(b, 2);
-	sm_trimmed(&b->sm, base + 1);
+	pass_trim(&b->sm, base + 1);
 	return text_of(b);
 }
 
@@ -249,9 +280,9 @@ static void apply_damaged(const struct sm_request *entry, u64 *seed)
 
 		value[bit / 8] ^= 1 << bit % 8;
 	}
-	sm_apply(&a->sm, value, length);
-	if (b->sm.restoring)
-		sm_apply(&b->sm, value, length);
+	pass_slot(&a->sm, value, length);
+	if (sm_is_restoring(&b->sm))
+		pass_slot(&b->sm, value, length);
 	kvfree(value);
 }
 
@@ -267,13 +298,13 @@ static void damaged_entries_are_safe(struct kunit *test)
 		open_as(a, 1);
 		open_as(b, 2);
 		a->sm.used = true;
-		sm_trimmed(&b->sm, 3);
+		pass_trim(&b->sm, 3);
 		for (i = 0; i < 12; i++)
 			apply_damaged(bench->log[2 + below(&seed, 4)], &seed);
-		KUNIT_EXPECT_STREQ(test, (char *)b->text, b->sm.restoring ? "" : "xyz");
+		KUNIT_EXPECT_STREQ(test, (char *)b->text, sm_is_restoring(&b->sm) ? "" : "xyz");
 		KUNIT_EXPECT_TRUE(test, !a->sm.error || a->sm.error == -EOVERFLOW ||
 				  a->sm.error == -EPROTONOSUPPORT);
-		restores += !b->sm.restoring;
+		restores += !sm_is_restoring(&b->sm);
 		applies += !!a->text[0];
 	}
 	KUNIT_EXPECT_GT(test, restores, 20u);
@@ -382,7 +413,7 @@ static const struct paxos_machine_info *restore_after(u32 writers)
 {
 	choose(a, batch(a, "x"));
 	add_writers(writers);
-	sm_trimmed(&a->sm, want_checkpoint() + 1);
+	pass_trim(&a->sm, want_checkpoint() + 1);
 	drain(b);
 	KUNIT_EXPECT_EQ(bench->test, drain(a), 0);
 	return follow(a);
@@ -408,12 +439,12 @@ static const struct paxos_machine_info *rejoin(bool chosen, const char *successo
 	if (chosen)
 		choose(NULL, entry);
 	sm_answer(&a->sm, SM_LANE_UPDATES, -ESHUTDOWN, 0, bench->now_ms);
-	sm_detach(&a->sm);
+	detach(&a->sm);
 	a->view.member[0].node = 3;
 	open_as(b, 1);
 	if (*successor)
 		choose(b, batch(b, successor));
-	sm_trimmed(&a->sm, want_checkpoint() + 1);
+	pass_trim(&a->sm, want_checkpoint() + 1);
 	drain(b);
 	bench->now_ms += SM_RETRY_MS;
 	drain(a);
@@ -469,7 +500,7 @@ static void a_restart_does_not_cancel_that_restore(struct kunit *test)
 	salvage_without(1);
 	b->error = -ENOMEM;
 	KUNIT_EXPECT_STREQ(test, text_of(b), "x");
-	sm_detach(&b->sm);
+	detach(&b->sm);
 	/* A second salvage must not take the checkpoint away. */
 	KUNIT_EXPECT_EQ(test, sm_depends_on(&b->sm), a->sm.checkpoints.newest.slot);
 	b->error = 0;
@@ -512,8 +543,8 @@ static bool reach_comparison(void)
 	struct sm *sm = &b->sm;
 
 	while (sm->next <= bench->top && sm->next > sm->slot)
-		KUNIT_ASSERT_TRUE(bench->test, sm_apply(sm, bench->log[sm->next]->value,
-							bench->log[sm->next]->length));
+		KUNIT_ASSERT_TRUE(bench->test, pass_slot(sm, bench->log[sm->next]->value,
+							 bench->log[sm->next]->length));
 	return sm->next <= sm->slot;
 }
 
@@ -571,7 +602,7 @@ static void later_updates_cause_no_restore(struct kunit *test)
 static void a_restart_repeats_a_comparison(struct kunit *test)
 {
 	begin_comparison();
-	sm_detach(&b->sm);
+	detach(&b->sm);
 	KUNIT_EXPECT_EQ(test, b->sm.next, b->sm.slot + 1);
 	KUNIT_EXPECT_TRUE(test, reach_comparison());
 	expect_no_restore();
@@ -580,7 +611,7 @@ static void a_restart_repeats_a_comparison(struct kunit *test)
 static void a_trim_ends_a_comparison(struct kunit *test)
 {
 	begin_comparison();
-	sm_trimmed(&b->sm, b->sm.next + 1);
+	pass_trim(&b->sm, b->sm.next + 1);
 	KUNIT_EXPECT_FALSE(test, reach_comparison());
 	expect_no_restore();
 }
@@ -623,9 +654,9 @@ static void follow_with_restarts(u64 *seed)
 
 	while (a->sm.next <= bench->top) {
 		entry = bench->log[a->sm.next];
-		KUNIT_ASSERT_TRUE(bench->test, sm_apply(&a->sm, entry->value, entry->length));
+		KUNIT_ASSERT_TRUE(bench->test, pass_slot(&a->sm, entry->value, entry->length));
 		if (!below(seed, 20))
-			sm_detach(&a->sm);
+			detach(&a->sm);
 	}
 }
 
@@ -651,7 +682,7 @@ static void all_trim_points_give_the_same_state(struct kunit *test)
 				continue;
 			restored_from(slot);
 			/* The salvage may have damaged all later checkpoints. */
-			if (round % 2 && b->sm.restoring)
+			if (round % 2 && sm_is_restoring(&b->sm))
 				continue;
 			KUNIT_EXPECT_STREQ(test, text_of(b), text_of(a));
 			KUNIT_ASSERT_EQ(test, follow(b)->slot, (u64)bench->top);
@@ -679,7 +710,7 @@ static void a_restart_revives_no_older_checkpoint(struct kunit *test)
 	open_as(b, 2);
 	b->error = -ENOMEM;
 	follow(b);
-	sm_detach(&b->sm);
+	detach(&b->sm);
 	b->error = 0;
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
 }
@@ -728,7 +759,7 @@ static void a_salvage_may_drop_the_compared_part(struct kunit *test)
 	bench->log[3] = &noop;
 	open_as(b, 2);
 	KUNIT_ASSERT_TRUE(test, reach_comparison());
-	sm_detach(&b->sm);
+	detach(&b->sm);
 	bench->log[slot] = &noop;
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
 }
@@ -830,7 +861,7 @@ static void a_large_checkpoint_halts_only_a_restore(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, follow(b)->error, 0);
 	open_as(b, 2);
 	b->sm.ops.state_max = 256;
-	sm_trimmed(&b->sm, base + 1);
+	pass_trim(&b->sm, base + 1);
 	KUNIT_EXPECT_TRUE(test, follow(b)->phase == PAXOS_MACHINE_HALTED);
 }
 

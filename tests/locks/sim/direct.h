@@ -67,11 +67,11 @@ static void direct_follow(struct direct *d)
 /* Returns true if the value was restored as a checkpoint. */
 static bool direct_apply(struct direct *d, const void *value, size_t length)
 {
-	bool restoring = d->sm.restoring;
+	bool restoring = sm_is_restoring(&d->sm);
 
 	sm_apply(&d->sm, value, length);
 	direct_follow(d);
-	return restoring && !d->sm.restoring;
+	return restoring && !sm_is_restoring(&d->sm);
 }
 
 static void direct_trimmed(struct direct *d, u64 first)

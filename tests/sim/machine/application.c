@@ -208,7 +208,7 @@ static void trims(struct driver *driver, u64 slot, bool skip)
 	history.restorable = slot;
 	sm_init(&sm, &ops, &count, 0, NULL, buffer);
 	sm_trimmed(&sm, slot + 1);
-	while (sm.restoring && !sm.error && sm.next <= users.sim->model.top) {
+	while (sm_is_restoring(&sm) && !sm.error && sm.next <= users.sim->model.top) {
 		entry = drivers_entry(users.sim, sm.next, &length);
 		sm_apply(&sm, entry, length);
 	}

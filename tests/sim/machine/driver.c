@@ -3,6 +3,7 @@
  * Imitates kmod/machine/driver.c and link.c, the reports of kmod/engine/reports.c, and
  * follow_checkpoints() in kmod/engine/retain.c.  Keep them in step.
  */
+#include "../../kunit/machine/activity.h"
 #include "driver.h"
 
 #define SLOTS_PER_RUN	64u
@@ -237,18 +238,31 @@ static void propose(struct driver *driver)
 		driver_wake(driver);
 }
 
+static void check_activity(struct driver *driver, enum sm_activity from, enum activity_event event)
+{
+	const struct sm *sm = driver->sm;
+
+	if (!activity_may_change(from, event, sm->activity) || !activity_invariants_hold(sm))
+		sim_fail(driver->node->sim,
+			 "activity: n%u went from %d to %d on event %d, with slot %llu and next %llu",
+			 driver->node->id, from, sm->activity, event, sm->slot, sm->next);
+}
+
 /* Returns false if the next slot cannot be read or applied yet. */
 static bool learn(struct driver *driver)
 {
 	const struct node *node = driver->node;
 	struct sm *sm = driver->sm;
+	enum sm_activity from = sm->activity;
 	const u8 *entry;
 	u32 length, i;
+	bool more;
 
 	if (!sm->view.members || sm_is_halted(sm) || sm->next > node->delivered)
 		return false;
 	if (sm->next <= node->trimmed) {
 		sm_trimmed(sm, node->trimmed + 1);
+		check_activity(driver, from, ON_TRIMMED);
 		return true;
 	}
 	if (sm->next <= paxos_replica_base(node->replica)->slot)
@@ -257,9 +271,11 @@ static bool learn(struct driver *driver)
 		if (node->lost_slot[i] == sm->next)
 			return false;
 	entry = drivers_entry(node->sim, sm->next, &length);
-	if (!sm_apply(sm, entry, length))
+	more = sm_apply(sm, entry, length);
+	check_activity(driver, from, ON_APPLY);
+	if (!more)
 		return false;
-	if (!sm->restoring && !sm->offset && drivers.hooks.applied)
+	if (!sm_is_restoring(sm) && !sm->offset && drivers.hooks.applied)
 		drivers.hooks.applied(driver);
 	return true;
 }
@@ -274,8 +290,12 @@ static void run(struct driver *driver)
 
 	driver->due_us = 0;
 	take_answers(driver);
-	if (driver->attached && driver->attached != link->life)
+	if (driver->attached && driver->attached != link->life) {
+		enum sm_activity from = sm->activity;
+
 		sm_detach(sm);
+		check_activity(driver, from, ON_DETACH);
+	}
 	driver->attached = link->life;
 	if (link->view.members)
 		sm_look(sm, &link->view);

@@ -330,11 +330,6 @@ bool session_make_room(struct session *session, bool full)
 	return retry->spare && (lane->client || !new_client(lane));
 }
 
-bool session_idle(const struct session *session)
-{
-	return !session->retry.count;
-}
-
 void session_propose(struct session *session, uint64_t number, void *value, size_t size, bool full,
 		     uint64_t deadline_us)
 {

@@ -74,8 +74,6 @@ void session_rest(struct session *session, bool on);
  * not add much to it.  Only such entries widen the window, and use more of it than one lane.
  */
 bool session_make_room(struct session *session, bool full);
-/* True if no proposal is pending. */
-bool session_idle(const struct session *session);
 /* Takes @value, which comes from malloc().  Numbers increase.  Call session_make_room() first. */
 void session_propose(struct session *session, uint64_t number, void *value, size_t size, bool full,
 		     uint64_t deadline_us);
