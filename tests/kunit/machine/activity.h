@@ -27,10 +27,11 @@ static inline bool activity_may_change(enum sm_activity from, enum activity_even
 
 static inline bool activity_invariants_hold(const struct sm *sm)
 {
-	if (!!sm->history.overruled != (sm->activity == SM_OVERRULED) ||
-	    !!sm->search_from != sm_is_restoring(sm))
+	bool overruled = sm->activity == SM_OVERRULED;
+
+	if (!!sm->history.overruled != overruled || !!sm->search_from != sm_is_restoring(sm))
 		return false;
-	if (sm_is_raw(sm) && (sm->activity == SM_COMPARING || sm->activity == SM_OVERRULED))
+	if (sm_is_raw(sm) && (sm->activity == SM_COMPARING || overruled))
 		return false;
 	if (sm->activity == SM_FOLLOWING)
 		return sm->next == sm->slot + 1;

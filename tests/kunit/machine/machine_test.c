@@ -507,6 +507,17 @@ static void a_restart_does_not_cancel_that_restore(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
 }
 
+static void a_trim_does_not_cancel_that_restore(struct kunit *test)
+{
+	salvage_without(1);
+	b->error = -ENOMEM;
+	KUNIT_EXPECT_STREQ(test, text_of(b), "x");
+	pass_trim(&b->sm, b->sm.next + 1);
+	detach(&b->sm);
+	b->error = 0;
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz!");
+}
+
 /* Host a saves a checkpoint.  An update and many other slots are chosen before its parts. */
 static void late_checkpoint(void)
 {
@@ -1038,6 +1049,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_checkpoint_restores_a_lost_slot),
 	KUNIT_CASE(a_checkpoint_restores_a_lost_writer),
 	KUNIT_CASE(a_restart_does_not_cancel_that_restore),
+	KUNIT_CASE(a_trim_does_not_cancel_that_restore),
 	KUNIT_CASE(a_checkpoint_restores_the_order),
 	KUNIT_CASE(a_lost_slot_affects_a_second_checkpoint),
 	KUNIT_CASE(a_current_machine_compares_no_checkpoint),
