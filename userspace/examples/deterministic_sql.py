@@ -450,6 +450,17 @@ class Version3(Version2):
     version = 3
     text = staticmethod(ascii)      # repr() depends on Python's Unicode tables
 
+    def execute(self, statement: Any) -> list[Any]:
+        """In an index, SQLite takes an unknown "name" for a string, until that column is added."""
+        rows = super().execute(statement)
+        for table in self.actions[sqlite3.SQLITE_ALTER_TABLE]:
+            for _, column, *_ in self.pragma("table_xinfo", table)[-1:]:
+                for (index,) in self.db.execute(
+                        "SELECT name FROM sqlite_schema WHERE type = 'index' AND tbl_name = ?"
+                        " AND instr(lower(sql), lower(?))", [table, quote(column)]).fetchall():
+                    self.db.execute(f"REINDEX main.{quote(index)}")
+        return rows
+
     def rows(self, table: str) -> Iterator[Any]:
         if table == "_clients":     # hosts may word a reply differently
             return self.db.execute("""SELECT client, sequence, reply GLOB '{"error"*'"""

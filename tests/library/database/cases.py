@@ -400,6 +400,16 @@ async def a_damaged_snapshot_is_rejected_and_reindex_repairs_its_source():
 
 
 @case
+async def an_index_that_precedes_its_column_stops_no_host():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(n)", "INSERT INTO t VALUES (1), ('new')",
+                          'CREATE INDEX i ON t("Email")', 'CREATE INDEX j ON t(n) WHERE n = "new"')
+        await hosts.write("ALTER TABLE T ADD email", "ALTER TABLE t ADD new")
+        await hosts.write("DELETE FROM t WHERE n = 1")
+        equal(await hosts.read("PRAGMA integrity_check"), [["ok"]])
+
+
+@case
 async def overlapping_reads_do_not_grow_the_wal():
     def read(reader, end):
         with contextlib.closing(reader.db):
