@@ -155,6 +155,21 @@ CASE(pace_a_declined_host_waits_instead_of_serving)
 	expect(c->error, -EILSEQ);
 }
 
+CASE(pace_a_host_that_is_declined_late_stops_serving)
+{
+	start_slow_servers();
+	restart(c);
+	catch_up(c);
+	a->stalled_us = time_us + 15 * SECOND;
+	b->stalled_us = a->stalled_us;
+	c->digest_us = 0;
+	restart_damaged();
+	await(host_info(c).ready);
+	await(reason_has(c, "have time"));
+	await(c->error || host_info(c).ready);
+	expect(c->error, -EILSEQ);
+}
+
 CASE(pace_does_not_delay_a_command)
 {
 	unsigned char entry[ENTRY_HEAD_BYTES];

@@ -373,6 +373,7 @@ static void await_answers(struct paxos *paxos)
 		verify->turn.waited = true;
 		return;
 	}
+	verify->doubt.late = digested && tally.awaited;
 	/* No client was served meanwhile, so the next host to start need not wait for this one. */
 	paxos->pace.blocked = (struct budget){ 0 };
 	/* A refused program that keeps being restarted must not stop its only peer as well. */
@@ -380,6 +381,17 @@ static void await_answers(struct paxos *paxos)
 		judge(paxos, &tally, checks_storage(paxos) &&
 		      tally.against > tally.same + tally.discredited + verify->doubt.blank);
 	conclude(paxos);
+}
+
+/* A peer that was late may have declined the marker, and would then never contradict the state. */
+static bool must_ask_again(struct doubt *doubt, const struct tally *tally)
+{
+	if (doubt->unasked)
+		return tally->ready;
+	if (!doubt->late || doubt->repeated || tally->against || tally->awaited == tally->witnesses)
+		return false;
+	doubt->repeated = true;
+	return true;
 }
 
 /* Being served first must not let a state that nobody has confirmed win a tie. */
@@ -398,7 +410,7 @@ static void watch(struct paxos *paxos)
 	judge(paxos, &tally, refuse);
 	if (refuse)
 		conclude(paxos);
-	else if (checks_storage(paxos) && doubt->exists && doubt->unasked && tally.ready)
+	else if (checks_storage(paxos) && doubt->exists && must_ask_again(doubt, &tally))
 		enter(paxos, VERIFY_DUE);
 }
 

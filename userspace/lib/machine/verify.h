@@ -37,6 +37,8 @@ struct doubt {
 	bool blank;		/* the storage had no position, so it wins a tie */
 	bool digested;		/* the last comparison was of this state */
 	bool unasked;		/* it is served because no other program was running */
+	bool late;		/* it is served because no answer came in time */
+	bool repeated;		/* it was compared again after that, which happens once */
 	uint64_t deadline_us;	/* for further answers, once a host has contradicted it */
 	unsigned int refusals;	/* peers that had been refused when it was first served */
 	uint16_t refused[PAXOS_NODES_MAX];
