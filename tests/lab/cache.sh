@@ -29,13 +29,21 @@ distribution() {
 	esac
 }
 
+release_table=$(realpath "$(dirname "${BASH_SOURCE[0]}")")/releases
+release_commit() { awk -v version="$1" '$1 == version { print $2 }' "$release_table"; }
+
+# Any other error of git must fail the test that needs the history.
+lacks_history() {
+	local oldest
+	oldest=$(release_commit 0.1.0-early)
+	[[ $(LC_ALL=C git cat-file -t "$oldest^{commit}" 2>&1) =~ [Nn]ot\ a\ (git\ repo|valid\ obj) ]]
+}
+
 # skip_without history|root NAME: if that is missing, report the test as skipped and succeed.
 skip_without() {
 	case $1 in
 	history)
-		# Any other error of git must fail the test.
-		[[ $(LC_ALL=C git cat-file -t 2bb225b 2>&1) =~ [Nn]ot\ a\ (git\ repo|valid\ obj) ]] &&
-			echo "ok - $2 # SKIP needs the git history" ;;
+		lacks_history && echo "ok - $2 # SKIP needs the git history" ;;
 	root)
 		[ "$(id -u)" != 0 ] && echo "ok - $2 # SKIP needs root, to install packages in a chroot" ;;
 	esac

@@ -81,7 +81,7 @@ tier_library-upgrade() {
 	local status=0
 	with_module stock tests/acceptance/installed/run --long || status=1
 	make -s -C tests/library/guest build/kv-released \
-		RELEASED="$(tests/lab/released 3465a736 tools)" &&
+		RELEASED="$(tests/lab/released 0.4.0 tools)" &&
 		library_tests full 900 mixed || status=1
 	with_module stock tests/system/upgrade/library && return $status
 }

@@ -69,11 +69,11 @@ tier_locks-takeovers() {
 
 tier_locks-upgrade() {
 	local old next release status=0
-	old=$(tests/lab/released 7570b97 module) &&
+	old=$(tests/lab/released 0.2.0 module) &&
 		next=$(modules stock tests/locks/mutants/next-version.mutant) || return
 	in_guest stock full 1800 locks-journal --virtual-time --file "$old/paxos.ko:/released/" \
 		--file "$old/paxos_lock.ko:/released/" || status=1
-	for release in 7570b97 22fbbf82; do
+	for release in 0.2.0 0.3.0; do
 		with_module stock tests/locks/system/rolling $release || status=1
 	done
 	with_module stock tests/locks/system/moves --rounds "$(sized 2 10)" || status=1

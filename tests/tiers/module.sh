@@ -169,14 +169,14 @@ build_released_consumer() { # release, directory with Module.symvers, output dir
 
 tier_symbol-versions() {
 	local old new rebuilt status=0 verdict=ok
-	old=$(tests/lab/released 22fbbf82 module) && new=$(modules stock) || return
+	old=$(tests/lab/released 0.3.0 module) && new=$(modules stock) || return
 	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
 	if cut -f1,2 "$old/Module.symvers" |
 		grep -vxFf <(cut -f1,2 "$new/Module.symvers" | grep -v ^0x00000000) >&2; then
 		verdict="not ok"
 	fi
 	echo "$verdict - every symbol of the previous release has kept its version"
-	rebuilt=$(mktemp -d) && build_released_consumer 22fbbf82 "$new" "$rebuilt" &&
+	rebuilt=$(mktemp -d) && build_released_consumer 0.3.0 "$new" "$rebuilt" &&
 		in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/" \
 			--file "$rebuilt/paxos_consumer.ko:/rebuilt/" || status=1
 	rm -rf "$rebuilt"
@@ -190,7 +190,7 @@ tier_bounds() { in_guest stock lab 3600 bounds --virtual-time --memory 2048; }
 
 tier_reports() {
 	in_guest stock lab 900 reports --virtual-time && library_tests full 900 tiebreaker &&
-		{ skip_without history "reports beside 7570b97" || with_module stock tests/system/upgrade/reports; }
+		{ skip_without history "reports beside 0.2.0" || with_module stock tests/system/upgrade/reports; }
 }
 
 tier_detours() {
@@ -202,6 +202,6 @@ tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; 
 tier_upkeep() {
 	in_guest stock lab 1800 upkeep --virtual-time --memory 1536 || return
 	skip_without history "procedures beside released hosts" && return
-	with_module stock tests/system/upgrade/procedures 22fbbf82 &&
-		with_module stock tests/system/upgrade/procedures 3465a736
+	with_module stock tests/system/upgrade/procedures 0.3.0 &&
+		with_module stock tests/system/upgrade/procedures 0.4.0
 }

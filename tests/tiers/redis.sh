@@ -83,9 +83,9 @@ tier_redis-clients() {
 
 tier_redis-transfer() {
 	local conf tools module previous key=userspace/redis/build/tls.pem
-	conf=$(tests/redis/lib/server.sh conf) && tools=$(tests/lab/released 0e419a1 tools) &&
-		module=$(tests/lab/released 0e419a1 module) &&
-		previous=$(tests/lab/released 3465a736 tools) &&
+	conf=$(tests/redis/lib/server.sh conf) && tools=$(tests/lab/released 0.1.0 tools) &&
+		module=$(tests/lab/released 0.1.0 module) &&
+		previous=$(tests/lab/released 0.4.0 tools) &&
 		openssl req -x509 -newkey ed25519 -nodes -subj /CN=test -keyout $key -out $key \
 			2>/dev/null && chmod a+r $key || return
 	redis_selftests "$(sized full long)" 7200 \
@@ -158,7 +158,7 @@ tier_redis-servers() {
 		redis_tests_of $server || status=1
 	done
 	newer=$(redis_program redis-trixie) &&
-		NEWER_SERVER=$newer tests/redis/run transfers upgrade "upgrade "{"22fbbf82 3","3465a736 4"} \
+		NEWER_SERVER=$newer tests/redis/run transfers upgrade "upgrade "{"0.3.0 3","0.4.0 4"} \
 			"verdicts --locale" "differential "{2,3}" $(sized 2000 5000)" && return $status
 }
 

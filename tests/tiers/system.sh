@@ -112,13 +112,13 @@ tier_powercuts-mutants() {
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
 tier_upgrades() {
-	upgrade_from 7570b97 && upgrade_from 22fbbf82 && upgrade_from 3465a736 &&
+	upgrade_from 0.2.0 && upgrade_from 0.3.0 && upgrade_from 0.4.0 &&
 		with_module stock tests/system/upgrade/machine
 }
 
 tier_upgrades-old() {
 	# shellcheck disable=SC2046 # no word with LONG=1
-	upgrade_from 0e419a1 $(sized --short "") && upgrade_from 2bb225b $(sized --short "")
+	upgrade_from 0.1.0 $(sized --short "") && upgrade_from 0.1.0-early $(sized --short "")
 }
 
 tier_debian() { tests/system/packages build bookworm trixie; }
