@@ -11,7 +11,7 @@ add_tier packages,long locks-units 950 "Debian's units of HAProxy, nginx, Apache
 	restart of systemd-networkd."
 add_tier packages,long locks-recipes 790 "The recipes of the locks guide work under systemd, and su
 	and sudo are fenced."
-add_tier lab locks-upgrade 440 "Locks work during and after upgrades from 0.1.0, 0.2.0 and 0.3.0.
+add_tier lab locks-upgrade 440 "Locks work during and after upgrades from versions 0.1.0 to 0.4.0.
 	Size: 2 moves; with LONG=1, 10."
 add_tier lab locks-mutants 340 "The lock tests catch deliberate bugs in the module."
 add_tier lab locks-takeovers 310 "Holders never overlap on three guests, also after a suspend.
@@ -73,7 +73,7 @@ tier_locks-upgrade() {
 		next=$(modules stock tests/locks/mutants/next-version.mutant) || return
 	in_guest stock full 1800 locks-journal --virtual-time --file "$old/paxos.ko:/released/" \
 		--file "$old/paxos_lock.ko:/released/" || status=1
-	for release in 0.2.0 0.3.0; do
+	for release in 0.2.0 0.3.0 0.4.0; do
 		with_module stock tests/locks/system/rolling $release || status=1
 	done
 	with_module stock tests/locks/system/moves --rounds "$(sized 2 10)" || status=1

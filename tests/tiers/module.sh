@@ -39,8 +39,8 @@ add_tier long steady 150 "Under a constant load that every node can sustain, no 
 	leader stays. Size: 3 seconds of virtual time; with LONG=1, 60."
 add_tier lab reused 100 "A disk that another program took over is not written, and udev identifies
 	journals."
-add_tier lab symbol-versions 30 "The symbols of 0.3.0 keep their versions, and a module that was
-	built for it runs."
+add_tier lab symbol-versions 30 "The symbols of 0.3.0 and 0.4.0 keep their versions, and modules
+	that were built for those releases run."
 add_tier lab fragmented 60 "Groups work in fragmented memory, and long values take about their own
 	size."
 add_tier check inherit 40 "A wiped host returns with its settings, and a mistaken join is refused or
@@ -160,28 +160,30 @@ tier_reused() {
 }
 
 build_released_consumer() { # release, directory with Module.symvers, output directory
-	git show "$1:tests/selftests/modules/paxos_consumer.c" >"$3/paxos_consumer.c" &&
+	cp "$(tests/lab/released "$1")/tests/selftests/modules/paxos_consumer.c" "$3" &&
 		printf 'obj-m := paxos_consumer.o\nccflags-y := -Werror -I%s -I%s\n' \
 			"$PWD"/include{,/uapi} >"$3/Kbuild" &&
 		make -s -C "$(kernel_setting stock KERNELDIR)" M="$3" CONFIG_DEBUG_INFO_BTF_MODULES= \
 			KBUILD_EXTRA_SYMBOLS="$2/Module.symvers" modules
 }
 
-tier_symbol-versions() {
+keeps_symbols_of() { # release
 	local old new rebuilt status=0 verdict=ok
-	old=$(tests/lab/released 0.3.0 module) && new=$(modules stock) || return
+	old=$(tests/lab/released "$1" module) && new=$(modules stock) || return
 	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
 	if cut -f1,2 "$old/Module.symvers" |
 		grep -vxFf <(cut -f1,2 "$new/Module.symvers" | grep -v ^0x00000000) >&2; then
 		verdict="not ok"
 	fi
-	echo "$verdict - every symbol of the previous release has kept its version"
-	rebuilt=$(mktemp -d) && build_released_consumer 0.3.0 "$new" "$rebuilt" &&
+	echo "$verdict - every symbol of $1 has kept its version"
+	rebuilt=$(mktemp -d) && build_released_consumer "$1" "$new" "$rebuilt" &&
 		in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/" \
 			--file "$rebuilt/paxos_consumer.ko:/rebuilt/" || status=1
 	rm -rf "$rebuilt"
 	return $status
 }
+
+tier_symbol-versions() { keeps_symbols_of 0.3.0 && keeps_symbols_of 0.4.0; }
 
 fragmented_on() { in_guest "$1" full 600 fragmented --virtual-time --memory 512; } # kernel
 tier_fragmented() { fragmented_on stock; }
