@@ -84,7 +84,7 @@ paused_is_busy() {
 	px 1 wait kv safe-to-stop && kill -STOP "$(pid_of 2)" && is_needed 1 && writes 1 &&
 		comes_true 10 refuses 4 application-busy px 2 -j status kv --check &&
 		refuses 0 "on node 2 is running, but" px 1 status kv &&
-		! px 2 status kv | grep 'node 2.*start it'
+		lacks 'node 2.*start it' px 2 status kv
 }
 
 check_false_alarms() {

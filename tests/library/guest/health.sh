@@ -26,7 +26,7 @@ unknown_fault_is_noticed() {
 
 long_apply_is_busy() {
 	ask 1 SET sleep 8000 && comes_true 7 is application-busy field 3 reason_code &&
-		! px 3 status kv | grep 'start it' && all_work
+		lacks 'start it' px 3 status kv && all_work
 }
 
 keeps_reporting() {

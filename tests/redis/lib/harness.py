@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 """Runs cases on three servers, each with a client of every host and no data; TAP."""
+import contextlib
 import pathlib
 import sys
 import time
@@ -39,11 +40,19 @@ def raises(text, call, *arguments, **options):
     raise AssertionError(f"no error, but {result}")
 
 
-def until(condition):
-    deadline = time.monotonic() + 60
-    while not condition():
+def until(condition, ignoring=(), seconds=60):
+    deadline = time.monotonic() + seconds
+    while True:
+        with contextlib.suppress(*ignoring):
+            if condition():
+                return
         assert time.monotonic() < deadline, "timed out"
         time.sleep(0.01)
+
+
+def eventually(condition):
+    """Wait for a condition on servers that may refuse commands meanwhile."""
+    until(condition, [redis.exceptions.RedisError], 30)
 
 
 def run_case(tap, function, servers, *clients):

@@ -11,7 +11,7 @@ consume() {
 	at "$1" insmod /paxos_consumer.ko group=kv count="$count" || return
 	comes_true 60 more_than "$before" || { print_stall "$1"; return 1; }
 	# Refused until the last of its callbacks has returned.
-	comes_true 5 rmmod paxos_consumer
+	comes_true 5 rmmod paxos_consumer || return
 	dmesg | grep 'paxos_consumer:' | tail -n 3
 	dmesg | grep 'paxos_consumer: .* passed,' | tail -n 1 | grep ' 0 failed' >/dev/null
 }
