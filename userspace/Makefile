@@ -103,9 +103,12 @@ build/tool.a build/sanitized.a:
 	rm -f $@
 	$(AR) qcsT $@ $^
 
-build/san_core/%.o: $(CORE)/%.c
+# The flags and the source's relative path are those of tests/kunit, so ccache shares the objects.
+# The plain object stands for the headers that the source includes.
+-include ../tests/kunit/user/sanitize.mk
+build/san_core/%.o: $(CORE)/%.c build/core/%.o
 	@mkdir -p $(@D)
-	$(CC) $(CPPFLAGS) $(CFLAGS) $(CORE_WARNINGS) $(SANITIZE) -MMD -MP -c -o $@ $<
+	cd build && $(CC) $(sanitize) -c -o ../$@ ../$<
 
 build/san_port.o: port/port.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(CORE_WARNINGS) $(SANITIZE) -MMD -MP -c -o $@ $<
