@@ -11,12 +11,12 @@
 # make clean            remove build products
 #
 # make demo             run three virtual hosts through a leader failure and a lock take-over
-# make test             run the quick tests, which need neither root nor virtual machines
-# make check            run the tests that CI runs
-# make lab              run the long campaigns, which make check omits
+# make test             run the tests that need neither root nor virtual machines
+# make check            run the unit tests, the simulator and the real module; .ci/run runs more
+# make lab              run the long campaigns, which CI omits
 # make check-kernels    test debug, older and newer kernels, PREEMPT_RT, arm64 and other compilers
 # make check-packages   test the packages, the units and other Redis servers in Debian 12 and 13
-#     TIER=name         with the five targets above: run one tier; TIER=list describes them
+#     TIER=name         with the five targets above: run any tier; list and list-all describe them
 #     LONG=1            with the same targets: run the campaigns at their full sizes
 # make style            run checkpatch, sparse and the script linters
 # make sim SEEDS=A..B   simulate clusters with these seeds

@@ -3,10 +3,10 @@
 #
 # Install the Debian or Ubuntu packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains]...
+#	install.sh [--list] [build|test|lab|check|ci|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains]...
 #
-# The default is build, test, lab, check and kernels.  Missing packages are listed before they are
-# installed; with --list, nothing is installed.  On other distributions, it prints the whole list
+# The default is build, test, lab, check, ci and kernels.  Missing packages are listed before they
+# are installed; with --list, nothing is installed.  On other distributions, it prints the whole list
 # and fails.  With PAXOS_LAB_INSTALL=no, all packages are assumed to be present.
 set -euo pipefail
 
@@ -30,8 +30,11 @@ declare -A packages=(
 	[lab]="qemu-system-x86 kmod busybox-static bash-static iproute2 nftables dmsetup cpio xz-utils zstd python3
 		 redis-tools e2fsprogs"
 
-	# make check and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
-	[check]="git ccache linux-source flex bison bc lz4 libssl-dev
+	# make check, in addition to the three above
+	[check]="ccache"
+
+	# CI and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
+	[ci]="git ccache linux-source flex bison bc lz4 libssl-dev
 		 sparse clang $sanitizers llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
 		 xfsprogs"
@@ -81,7 +84,7 @@ apt() {
 
 list_only=
 [ "${1-}" != --list ] || { list_only=1; shift; }
-[ $# -gt 0 ] || set -- build test lab check kernels
+[ $# -gt 0 ] || set -- build test lab check ci kernels
 wanted=
 for name; do
 	[ -n "${packages[$name]-}" ] || die "unknown set '$name'; choose from: ${!packages[*]}"

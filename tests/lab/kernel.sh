@@ -219,7 +219,7 @@ make_source() { # final
 }
 
 source_version() {
-	[ -e "$tarball" ] || die "$tarball is missing; run tests/lab/install.sh check"
+	[ -e "$tarball" ] || die "$tarball is missing; run tests/lab/install.sh ci"
 	stat -Lc %s-%Y "$tarball"
 }
 

@@ -2,18 +2,20 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Run test tiers and add up their results.  Tier NAME is a function tier_NAME that prints TAP.
-# The caller provides an empty directory in $results.
+# The caller provides a directory for the logs in $results, and sets $verbose to show all output.
 
-declare -A tier_sets tier_seconds tier_descriptions tier_needs
+declare -A tier_sets tier_home tier_seconds tier_descriptions tier_needs
 background_tiers=()
 
-# add_tier SET[,SET] NAME SECONDS DESCRIPTION: the rough duration only determines the order.
+# add_tier SET[,SET] NAME SECONDS DESCRIPTION: the rough duration is shown in the list, and
+# determines the order.  With the SET "none", the tier runs only if it is named.
 add_tier() {
 	local set
 	for set in ${1//,/ }; do
 		tier_sets[$set]+=" $2"
 	done
-	tier_seconds[$2]=$3 tier_descriptions[$2]=${4:?tier $2 has no description}
+	tier_home[$2]=${1%%,*} tier_seconds[$2]=$3
+	tier_descriptions[$2]=${4:?tier $2 has no description}
 }
 
 # need PREREQUISITE NAME...: skip these tiers on a host that lacks it; see cache.sh.
@@ -46,20 +48,26 @@ tiers_of() {
 	done | sort -s -k1,1nr -k2,2nr | cut -d' ' -f3
 }
 
+# set_of NAME SET: print SET if the tier belongs to it, and otherwise the tier's first set.
+set_of() { if [[ "${tier_sets[$2]-} " = *" $1 "* ]]; then echo "$2"; else echo "${tier_home[$1]}"; fi; }
+
 # describe_tiers SET: only the lines that begin a tier begin with a letter.
 describe_tiers() {
 	local name line label
 	for name in $(tiers_of "$1" | sort); do
-		label=$name
+		printf -v label '%-22s %4d s' "$name" "${tier_seconds[$name]}"
 		while read -r line; do
-			printf '%-23s %s\n' "$label" "$line"
+			printf '%-30s %s\n' "$label" "$line"
 			label=
-		done < <(tr -s '\t\n' ' ' <<<"${tier_descriptions[$name]}" | fmt -w 76)
+		done < <(tr -s '\t\n' ' ' <<<"${tier_descriptions[$name]}" | fmt -w 69)
 	done
 }
 
 # sized USUAL FULL: print the size of a campaign, which is FULL only with LONG=1.
 sized() { if [ -n "${LONG-}" ]; then echo "$2"; else echo "$1"; fi; }
+
+# Create a directory for $results, and print its name.
+new_results() { mkdir -p build/logs && mktemp -d "$PWD/build/logs/$(date +%Y%m%d-%H%M%S).XXX"; }
 
 # Print the hash of the checked-out commit's tree; fail if any file differs from it.
 clean_tree() {
@@ -82,18 +90,19 @@ resume() {
 	done
 }
 
-# run_tier NAME: show the output as it arrives, and record the counts.  A tier that exits with an
+# run_tier NAME: run the tier, and record its log and its counts.  A tier that exits with an
 # error without reporting a failed test, or reports no test at all, counts as one failure.
 run_tier() {
 	local name=$1 log=$results/$1/log began=$SECONDS status passed failed skipped cpu
-	echo "== $name: started"
+	[ -z "${verbose-}" ] || echo "== $name: started"
 	(
 		export PAXOS_LAB_COSTS=${COSTS:+$COSTS/$name}
 		(run_or_skip "$name")
 		status=$?
 		times >"$log.times"
 		exit $status
-	) 2>&1 | tee "$log" | sed -u "s/^/[$name] /"
+	) 2>&1 | tee "$log" |
+		if [ -n "${verbose-}" ]; then sed -u "s/^/[$name] /"; else cat >/dev/null; fi
 	status=${PIPESTATUS[0]}
 	cpu=$(tr ms '  ' <"$log.times" | awk '{ s += 60 * ($1 + $3) + $2 + $4 } END { printf "%.0f", s }')
 	skipped=$(grep -acE '^ *ok\b.*# *(SKIP|skip)\b' "$log")
@@ -105,8 +114,39 @@ run_tier() {
 		rm -f "$passes/$name"
 		((failed > 0 || passed == 0)) || cp "$results/$name/counts" "$passes/$name"
 	fi
-	echo "== $name: $passed passed, $failed failed, $skipped skipped," \
-		"$((SECONDS - began)) s, $cpu s of CPU time"
+	{
+		flock 9
+		[[ $failed = 0 || -n ${verbose-} ]] || grep -avE '^ *ok\b' "$log" | sed "s/^/[$name] /"
+		printf '== %-23s %4d passed, %d failed, %d skipped, %d s, %d s of CPU time\n' \
+			"$name:" "$passed" "$failed" "$skipped" $((SECONDS - began)) "$cpu"
+	} 9<"$results"
+}
+
+print_progress() { # name...
+	local name finished=0 running=
+	for name; do
+		if [ -e "$results/$name/counts" ]; then
+			((++finished))
+		elif [ -e "$results/$name/log" ]; then
+			running+=", $name ($(grep -acE '^ *(not )?ok\b' "$results/$name/log") tests)"
+		fi
+	done
+	echo "   $SECONDS s: $finished of $# tiers are done${running:+; running${running#,}}"
+}
+
+# with_progress SECONDS NAME...: copy the input, and print the progress when it pauses that long.
+with_progress() {
+	local line partial=
+	while :; do
+		if LC_ALL=C IFS= read -r -t "$1" line; then
+			printf '%s\n' "$partial$line"
+			partial=
+		else
+			[ $? -gt 128 ] || return 0
+			partial+=$line
+			print_progress "${@:2}"
+		fi
+	done
 }
 
 # lane NAME...: run the tiers that no other lane has taken.
@@ -118,26 +158,25 @@ lane() {
 	done
 }
 
-# summarize NAME...: print a table, the failures and the totals; fail if any test failed.  The
+# summarize NAME...: print the first failures and the totals; fail if any test failed.  The
 # failures are repeated here because CI may keep only the end of the output.
 summarize() {
-	local name log passed failed skipped seconds cpu totals=(0 0 0) broken=()
-	local row='%-24s %7s %7s %7s %7s %7s\n'
-	# shellcheck disable=SC2059 # the format is above
-	printf "\n$row" tier passed failed skipped seconds CPU
+	local name log passed failed skipped totals=(0 0 0)
 	for name; do
-		# A tier that never finished has failed.
-		read -r passed failed skipped seconds cpu < <(cat "$results/$name/counts" || echo 0 1 0 - -)
-		# shellcheck disable=SC2059
-		printf "$row" "$name" "$passed" "$failed" "$skipped" "$seconds" "$cpu"
-		((totals[0] += passed, totals[1] += failed, totals[2] += skipped))
-		[ "$failed" = 0 ] || broken+=("$name")
-	done
-	for name in "${broken[@]}"; do
 		log=$results/$name/log
-		{ grep -aE -m 5 -A 12 '^ *not ok\b|^guest: ' "$log" || tail -n 5 "$log"; } | sed "s/^/[$name] /"
+		if ! read -r passed failed skipped _ 2>/dev/null <"$results/$name/counts"; then
+			passed=0 failed=1 skipped=0
+			echo "== $name FAILED: it did not run to its end"
+		elif [ "$failed" != 0 ]; then
+			echo "== $name FAILED: see $log"
+			{ grep -aE -m 5 -A 12 '^ *not ok\b|^guest: ' "$log" || tail -n 5 "$log"; } |
+				sed "s/^/[$name] /"
+		fi
+		((totals[0] += passed, totals[1] += failed, totals[2] += skipped))
 	done
-	echo "== finished in $SECONDS s"
+	! lacks_history ||
+		echo "== WARNING: this tree lacks the git history, so nothing was compared with a release"
+	echo "== finished in $SECONDS s; the logs are in $results"
 	printf '%d passed, %d failed, %d skipped\n' "${totals[@]}"
 	[ "${totals[1]}" = 0 ]
 }

@@ -55,7 +55,7 @@ per_size() {
 	esac
 }
 
-# Whether this run includes the tests that are too slow for make check.
+# Whether this run includes the tests that are too slow for CI.
 thorough() { [[ $size = lab || $size = long ]]; }
 
 finish() { # the plan, once all ran

@@ -118,13 +118,15 @@ test: sim unit-locks layers
 # Tiers of make lab that run at the same time share this directory, so they build under a lock.
 locked_make = flock . $(MAKE)
 
-check: all layers digest
+check: test
+	$(MAKE) variants
+
+variants: all digest
 	$(MAKE) locks
 	./unit
 	flips/flips 1000
 	./steady
 	./sim-san --seeds 1541..1555
-	./sim --seeds 1..100
 	./sim --seeds 1..36 --with pairs
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
@@ -157,8 +159,7 @@ digest: build/sim-digest
 
 # The last command shows that an overlap is noticed: a stopped clock is outside the guarantee.
 locks:
-	+$(locked_make) sim-locks unit-locks
-	./unit-locks
+	+$(locked_make) sim-locks
 	./sim-locks --seeds $(LOCK_SEEDS) && echo "ok - locks are safe in seeds $(LOCK_SEEDS)"
 	./sim-locks --failures 100 --with lock-frozen-clocks --without lock-lemmas | \
 		grep -m1 '^seed .*: overlap' && echo "ok - a host that pauses with its clock overlaps"
@@ -187,5 +188,5 @@ clean:
 	rm -rf build sim sim-san unit flips/flips steady sim-salvage sim-shapes sim-machine sim-locks \
 		unit-locks
 
-.PHONY: all test check lab layers digest locks locks-day soak mutants mutants-apply \
+.PHONY: all test check variants lab layers digest locks locks-day soak mutants mutants-apply \
 	mutant-sim-locks mutant-sim-shapes mutant-unit-locks clean

@@ -8,18 +8,19 @@ add_tier test,check tools 80 "Parsing and output of paxosctl, configuration file
 add_tier test,check core 85 "Each safety rule, the codecs and replay, with sanitizers. The real
 	journal on a RAM disk, with power cuts. Released cores deliver a log like the current one,
 	and interface numbers are unchanged."
-add_tier test seeds 25 "100 simulator seeds and the lock machine's unit tests pass, and the core's
+add_tier test,check seeds 25 "100 simulator seeds and the lock machine's unit tests pass, and the core's
 	directories depend one way."
-add_tier test,check static 12 "The files generated from the YNL specification are up to date.
+add_tier test,ci static 12 "The files generated from the YNL specification are up to date.
 	Citations lead somewhere, reason codes and tiers are documented, and netlink errors fit
 	their 79 bytes. The selftest contexts calls every exported function. Every mutant applies."
-add_tier test,check harness 20 "The power-cut model, the package lists, the counting of results, the
+add_tier test,ci harness 20 "The power-cut model, the package lists, the counting of results, the
 	mutants' runner, and the selftests' assertions."
-add_tier check simulator 90 "Whole clusters with their disks and networks, generated from seeds."
-add_tier check explore 45 "Every schedule of three replicas within small budgets is safe."
+add_tier ci simulator 90 "Whole clusters with their disks and networks, generated from seeds."
+add_tier ci explore 45 "Every schedule of three replicas within small budgets is safe."
 # With an empty cache this is the longest tier, so it must start early.
-add_tier check style 450 "checkpatch, sparse, shellcheck, ruff and mypy find nothing."
-add_tier check fuzz 50 "Hostile messages, peers, disks and configuration files."
+add_tier ci style 450 "checkpatch, sparse, shellcheck, ruff and mypy find nothing."
+add_tier ci history 1 "The clone is deep enough for the comparisons with the releases."
+add_tier ci fuzz 50 "Hostile messages, peers, disks and configuration files."
 add_tier lab mutants 900 "The simulator and the unit tests catch deliberate bugs in the core and the
 	lock machine."
 add_tier lab disk-mutants 120 "The journal's unit tests catch deliberate bugs in kmod/disk."
@@ -30,15 +31,25 @@ add_tier lab salvage 200 "Salvage after a zeroed block on each of three disks, a
 	Size: 60 combinations; with LONG=1, 300."
 add_tier lab released-options 25 "Command lines and configuration files parse as in 0.3.0."
 
-background_tiers+=(simulator explore core style mutants disk-mutants
+background_tiers+=(simulator explore seeds style mutants disk-mutants
 	simulator-long explore-long salvage)
 
 tier_tools() { make -s -C userspace check; }
 tier_seeds() { make -s -C tests/sim test; }
 
+# A tree without a repository cannot get the history, but a shallow clone can.
+tier_history() {
+	local name="the git history has the releases"
+	if lacks_history && [[ -e .git && $(git rev-parse --is-shallow-repository) = true ]]; then
+		printf '%s\n' "not ok - $name" "# This clone is shallow. Run: git fetch --unshallow"
+	else
+		skip_without history "$name" || echo "ok - $name"
+	fi
+}
+
 tier_harness() {
-	tests/lab/selftest && tests/lab/test-tiers && tests/lab/test-mutate &&
-		tests/lab/test-install && tests/selftests/test-lib
+	tests/lab/selftest && tests/lab/test-tiers && tests/lab/test-check &&
+		tests/lab/test-mutate && tests/lab/test-install && tests/selftests/test-lib
 }
 
 tier_static() {
@@ -57,7 +68,7 @@ tier_core() {
 
 tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)"; }
 tier_explore() { make -s -C tests/explore check; }
-tier_simulator() { make -s -C tests/sim check; }
+tier_simulator() { make -s -C tests/sim variants; }
 tier_released-options() { userspace/tests/released-options; }
 tier_style() { tests/static/style; }
 tier_explore-long() { make -s -C tests/explore lab; }

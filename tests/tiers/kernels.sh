@@ -3,7 +3,7 @@
 #
 # Tiers of other kernels and architectures.
 
-add_tier kernels stock-sid 1800 "Debian unstable: the selftest parts of make check and of the tiers
+add_tier kernels stock-sid 1800 "Debian unstable: the selftest parts of CI and of the tiers
 	guards and recovery, and the lock selftests."
 add_tier kernels kunit 950 "The core's unit tests on the debug kernel."
 add_tier kernels kcsan 900 "KCSAN reports no data race while all kinds of users run at once on four

@@ -3,7 +3,7 @@
 #
 # Tiers of libpaxos.
 
-add_tier test,check library-model 45 "libpaxos on a model of the kernel: its limits and errors, and
+add_tier test,ci library-model 45 "libpaxos on a model of the kernel: its limits and errors, and
 	60 seeds of faults."
 add_tier test,check library-backend 3 "The installed test backend, as an ordinary user: the guide's
 	example tests, and the conformance suite."
@@ -25,9 +25,9 @@ add_tier lab library-upgrade 220 "Programs and directories of 0.2.0, a rolling u
 	verified starts beside 0.4.0, and 80 submitters."
 add_tier lab library-saturation 40 "A load that saturates the CPU makes no host unable to serve."
 add_tier lab library-enroll 60 "create, join and a restore with a group of libpaxos programs."
-add_tier long library-sqlite-scale 1200 "Restarts and snapshot pauses of the SQLite example with 50
+add_tier none library-sqlite-scale 1200 "Restarts and snapshot pauses of the SQLite example with 50
 	and 500 MB."
-add_tier long library-restart-loop 320 "The write rate of the SQLite example with 200 MB while a host
+add_tier none library-restart-loop 320 "The write rate of the SQLite example with 200 MB while a host
 	is in a restart loop."
 
 need history library-upgrade

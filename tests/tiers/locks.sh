@@ -6,25 +6,25 @@
 add_tier check locks 65 "Lock hand-overs, fencing, permissions, ioctls and checkpoints."
 add_tier lab locks-long 900 "All lock scenarios in one guest, and the run time of the expiry timer.
 	Size: 4 leader failures; with LONG=1, 40."
-add_tier packages,long locks-units 950 "Debian's units of HAProxy, nginx, Apache and cron run under
+add_tier packages locks-units 950 "Debian's units of HAProxy, nginx, Apache and cron run under
 	locks, through reloads, a move, a partition and a package upgrade. An address survives a
 	restart of systemd-networkd."
-add_tier packages,long locks-recipes 790 "The recipes of the locks guide work under systemd, and su
+add_tier packages locks-recipes 790 "The recipes of the locks guide work under systemd, and su
 	and sudo are fenced."
 add_tier lab locks-upgrade 440 "Locks work during and after upgrades from versions 0.1.0 to 0.4.0.
 	Size: 2 moves; with LONG=1, 10."
 add_tier lab locks-mutants 340 "The lock tests catch deliberate bugs in the module."
 add_tier lab locks-takeovers 310 "Holders never overlap on three guests, also after a suspend.
 	--reset reboots a host. Size: 11 take-overs; with LONG=1, 174."
-add_tier packages,long locks-nginx 250 "The guide 'From keepalived' works on three hosts with
+add_tier packages locks-nginx 250 "The guide 'From keepalived' works on three hosts with
 	systemd, nginx and keepalived. The health check is a shell script; with LONG=1, curl."
 add_tier lab locks-faults 200 "One host serves a floating address, whichever process of its lock is
 	killed, stopped or blocked. Size: 16 combinations; with LONG=1, all 108."
 add_tier lab locks-simulator 120 "The lock state machine on simulated clusters, and a simulated day
 	of flapping hosts. Size: 170 seeds, and three hours in mode basic; with LONG=1, 5,000, and a
 	day."
-add_tier long locks-debug 7000 "All lock scenarios on the debug kernel, with two CPUs."
-add_tier long locks-keepalived 1200 "The outages of a floating address meet their goals beside
+add_tier none locks-debug 7000 "All lock scenarios on the debug kernel, with two CPUs."
+add_tier none locks-keepalived 1200 "The outages of a floating address meet their goals beside
 	keepalived."
 
 need history locks-upgrade

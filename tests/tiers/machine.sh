@@ -5,9 +5,9 @@
 
 add_tier check machine 55 "The life cycle of a kernel state machine: order, restarts, new hosts,
 	readiness, unloading, rollbacks and wrong set-ups."
-add_tier long machine-long 450 "A state of 4 MiB survives 20 leader failures, a burst of ten times
+add_tier none machine-long 450 "A state of 4 MiB survives 20 leader failures, a burst of ten times
 	the journal, and a blank replacement."
-add_tier kernels,long machine-debug 500 "Loads and unloads of a state machine under traffic, on the
+add_tier kernels machine-debug 500 "Loads and unloads of a state machine under traffic, on the
 	debug kernel with two CPUs. Size: 24; with LONG=1, 100."
 add_tier lab machine-operate 120 "A state machine's group with a tie-breaker, after a salvage, with
 	a small journal and with wrong settings. A group for an exclusive pin. The example blocklist

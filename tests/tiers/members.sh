@@ -3,7 +3,7 @@
 #
 # Tiers with many members, groups and readers.
 
-add_tier long bystanders 200 "Followers feed 24 learners, and a commit wakes no reader of another
+add_tier none bystanders 200 "Followers feed 24 learners, and a commit wakes no reader of another
 	group."
 
 tier_bystanders() {

@@ -3,17 +3,19 @@
 #
 # Tiers of selftest parts: the module in one guest.
 
-add_tier check selftests 260 "Clusters, netlink, permissions, the kernel API, 10,000 hostile
-	messages and 2,000 datagrams. The guest has two CPUs and slub_debug."
-add_tier check storage 140 "Disks that fail, lose writes, have zeroed blocks or are mixed up."
-add_tier check protocol 170 "Modes, leader transfer, membership, full journals, trimming and
+add_tier check cluster 160 "Nodes commit through a leader failure, restarts, packet loss and a
+	partition, also from kernel code. The guest has two CPUs and slub_debug."
+add_tier ci selftests 100 "Configuration files, netlink, permissions, 10,000 hostile messages and
+	2,000 datagrams. The guest has two CPUs and slub_debug."
+add_tier ci storage 140 "Disks that fail, lose writes, have zeroed blocks or are mixed up."
+add_tier ci protocol 170 "Modes, leader transfer, membership, full journals, trimming and
 	deduplication."
-add_tier check timing 105 "Message delays, priority, memory pressure, learners and barriers."
-add_tier check realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
+add_tier ci timing 105 "Message delays, priority, memory pressure, learners and barriers."
+add_tier ci realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
 	gives for a stall."
-add_tier kernels,long debug 900 "The cluster tests, hostile input and the lock ioctls on the debug
+add_tier kernels debug 900 "The cluster tests, hostile input and the lock ioctls on the debug
 	kernel (KASAN, lockdep, kmemleak). Size: 2,000 messages; with LONG=1, a million."
-add_tier kernels,long faults 1100 "Injected allocation and I/O failures on the debug kernel. Size: 8
+add_tier kernels faults 1100 "Injected allocation and I/O failures on the debug kernel. Size: 8
 	failing starts; with LONG=1, 18."
 add_tier lab selftests-long 380 "Floods and tampering, terminal screens, 1,000 proposers, a slow
 	reader and hostile input. Size: 10,000 messages; with LONG=1, a million."
@@ -31,11 +33,11 @@ add_tier lab storage-long 150 "Flipped bits, and every flush point of a run. Siz
 	LONG=1, 500."
 add_tier lab files 50 "Nodes on files, and the sandbox: locking, cleanup after kills, and full or
 	frozen file systems."
-add_tier check datasync 25 "A commit to a file on ext4 or XFS takes one write. A write error, a
+add_tier ci datasync 25 "A commit to a file on ext4 or XFS takes one write. A write error, a
 	freeze and a deletion stop the commits."
 add_tier lab startup 60 "Recovery time, compared with the disk's read speed. Size: 100,000 slots;
 	with LONG=1, a million."
-add_tier long steady 150 "Under a constant load that every node can sustain, no node lags and the
+add_tier none steady 150 "Under a constant load that every node can sustain, no node lags and the
 	leader stays. Size: 3 seconds of virtual time; with LONG=1, 60."
 add_tier lab reused 100 "A disk that another program took over is not written, and udev identifies
 	journals."
@@ -43,7 +45,7 @@ add_tier lab symbol-versions 30 "The symbols of 0.3.0 and 0.4.0 keep their versi
 	that were built for those releases run."
 add_tier lab fragmented 60 "Groups work in fragmented memory, and long values take about their own
 	size."
-add_tier check inherit 40 "A wiped host returns with its settings, and a mistaken join is refused or
+add_tier ci inherit 40 "A wiped host returns with its settings, and a mistaken join is refused or
 	repaired."
 add_tier lab enroll 120 "create and join when they are repeated, killed at each step, concurrent,
 	run on wiped hosts, or combined with the commands of the tier upkeep."
@@ -51,9 +53,9 @@ add_tier lab upkeep 300 "key rotate, resize, backup and recover lose nothing und
 	after a kill at each step. The procedures also run beside released hosts."
 add_tier lab slab-mutant 60 "The guest of the tier selftests exposes a module that writes to freed
 	memory."
-add_tier long detours 500 "A bad link leaves 0.8 of the rate with that link cut. Neither loss on all
+add_tier none detours 500 "A bad link leaves 0.8 of the rate with that link cut. Neither loss on all
 	links nor load moves the leader. Saturated links cause no false alarm."
-add_tier long large-journals 240 "On a disk of 125 MB/s, a trim reads at most 8 MiB and delays no
+add_tier none large-journals 240 "On a disk of 125 MB/s, a trim reads at most 8 MiB and delays no
 	commit by 50 ms, also with ten times the log. Formatting uses a deep queue, and estimates
 	its time."
 
@@ -73,10 +75,10 @@ timing_parts="learner barrier"
 guard_parts="rot clone safeguards"
 recovery_parts="recovery addresses claims channels health handover routes"
 
-# Only make lab runs these; other parts cover their subjects in make check.
+# Only make lab runs these; other parts cover their subjects in CI.
 lab_parts="inspect rollback salvage stalls freezer"
 
-# make check has no debug kernel.  This guest instead checks the slab caches that the module uses.
+# CI has no debug kernel.  This guest instead checks the slab caches that the module uses.
 slub_debug='slub_debug=FZP,kmalloc-*,skbuff_*,bio*,UDP*,NETLINK,net_namespace'
 checked_selftests() { selftests stock full 1800 "$1 slabs" --cpus 2 --append "$slub_debug"; } # parts
 
@@ -91,7 +93,8 @@ tier_slab-mutant() {
 	echo "$verdict - a write to freed memory fails the guest"
 }
 
-tier_selftests() { checked_selftests "$cluster_parts $interface_parts hostile teardown"; }
+tier_cluster() { checked_selftests "$cluster_parts teardown"; }
+tier_selftests() { checked_selftests "$interface_parts hostile teardown"; }
 tier_realtime() { selftests stock full 1500 "$realtime_parts"; }
 tier_protocol() { in_guest stock full 1500 "$protocol_parts" --virtual-time; }
 tier_storage() { in_guest stock full 1500 "$storage_parts" --virtual-time; }

@@ -3,12 +3,12 @@
 #
 # Tiers of the Redis module.
 
-add_tier check redis 170 "Three Redis servers on a fake log behave as one, and pass a selection of
+add_tier ci redis 170 "Three Redis servers on a fake log behave as one, and pass a selection of
 	Redis's own suite."
 add_tier check redis-kernel 70 "Redis on the kernel's log keeps its data through trims and lost
 	disks."
 add_tier lab redis-recovery 140 "Redis keeps its data through retain, salvage and restores."
-add_tier packages,long redis-suites 500 "The upstream suites of Debian 12's Redis, of Debian 13's
+add_tier packages redis-suites 500 "The upstream suites of Debian 12's Redis, of Debian 13's
 	Redis and Valkey, and of redis-py, which is skipped if the mirror lacks its source. Size: a
 	selection for Debian 13; with LONG=1, all."
 add_tier lab redis-containment 400 "On three Redis servers, and on two with a tie-breaker: harmful
@@ -16,22 +16,22 @@ add_tier lab redis-containment 400 "On three Redis servers, and on two with a ti
 	Valkey, which is skipped without micromamba."
 add_tier lab redis-transfer 340 "Redis hosts fail over, catch up on a saturated link, rejoin with
 	TLS, and work with releases 0.1.0 and 0.4.0."
-add_tier packages,long redis-servers 200 "The fake log's tests and generated commands on each
+add_tier packages redis-servers 200 "The fake log's tests and generated commands on each
 	supported Redis and Valkey, and upgrades since 0.2.0. The newest servers are skipped
 	without micromamba. Size: 2,000 commands; with LONG=1, 10,000."
 add_tier lab redis-faults 250 "Redis under load, with a journal that fills, a partition and kills.
 	Size: 9 kills; with LONG=1, 201."
 add_tier lab redis-powercuts 360 "Redis under power cuts, and a restore after the loss of all disks.
 	Size: 3 cuts; with LONG=1, 50."
-add_tier long redis-scale 100 "The costs of TTLs and of blocked clients, and import and export. Size:
+add_tier none redis-scale 100 "The costs of TTLs and of blocked clients, and import and export. Size:
 	200,000 keys; with LONG=1, a million."
 add_tier lab redis-health 140 "PAXOS.HEALTH, Sentinel discovery and paxosctl agree in an election,
 	under load, on a hung disk, and with stopped or crashing servers."
-add_tier long redis-clients 330 "Five client libraries and HAProxy leave a failed host in time, and
+add_tier none redis-clients 330 "Five client libraries and HAProxy leave a failed host in time, and
 	four job queues survive a kill. Installs them from Debian and npm."
-add_tier long redis-million 3000 "A million generated commands on Redis 7.0, and another on the
+add_tier none redis-million 3000 "A million generated commands on Redis 7.0, and another on the
 	newest Redis, which is skipped without micromamba."
-add_tier long redis-speed 1000 "Redis throughput, and the cost of divergence checks."
+add_tier none redis-speed 1000 "Redis throughput, and the cost of divergence checks."
 
 need history redis-transfer redis-servers
 need root redis-servers redis-suites

@@ -4,11 +4,11 @@
 # Tiers of the acceptance and system tests.
 
 add_tier check powercuts 90 "No acknowledged value is lost in two power cuts."
-add_tier check interfaces 170 "Exit status, errors and JSON of every paxosctl command."
-add_tier check docs 115 "The commands in the guides work."
-add_tier check installed 65 "The installed examples and the Python binding work on the sandbox."
-add_tier check speed 40 "A commit costs no more than the baseline allows."
-add_tier check outcomes 30 "Claims of health and safety are true under two seeded faults, with a state
+add_tier ci interfaces 170 "Exit status, errors and JSON of every paxosctl command."
+add_tier ci docs 115 "The commands in the guides work."
+add_tier ci installed 65 "The installed examples and the Python binding work on the sandbox."
+add_tier ci speed 40 "A commit costs no more than the baseline allows."
+add_tier ci outcomes 30 "Claims of health and safety are true under two seeded faults, with a state
 	machine under load and with an idle libpaxos program."
 add_tier lab upgrades 700 "A rolling upgrade from 0.2.0 under load, rollback and finalization. A
 	group mixed with 0.3.0 or 0.4.0 works under loss."
@@ -23,7 +23,7 @@ add_tier lab operator 400 "Seeded sequences of procedures and mistakes, under lo
 	run the procedure commands with each kind of application. Size: 13 and 7 seeds; with LONG=1,
 	113 and 40."
 add_tier lab bpftrace 100 "The tracing scripts run under Debian's bpftrace."
-add_tier packages,long boots 410 "The systemd units and the needrestart exception, through two boots
+add_tier packages boots 410 "The systemd units and the needrestart exception, through two boots
 	and shutdowns."
 add_tier lab hibernation 200 "Hibernation and suspend to RAM."
 add_tier lab secrets 70 "Values and keys do not leak to the network, to logs or into freed memory."
@@ -32,13 +32,13 @@ add_tier lab docs-applications 100 "The recovery procedures keep the data of lib
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
 add_tier lab outcomes-long 450 "More seeded faults of links, disks, files, clocks and processes,
 	in groups of many shapes, with each kind of application. Size: 18 seeds; with LONG=1, 206."
-add_tier packages,long procedures 550 "create, join, key rotate, resize, backup and recover lose
+add_tier packages procedures 550 "create, join, key rotate, resize, backup and recover lose
 	nothing on three hosts with systemd, under load."
-add_tier packages,long playbook 480 "With Debian's Ansible and systemd, the example playbook creates a
+add_tier packages playbook 480 "With Debian's Ansible and systemd, the example playbook creates a
 	Redis group, and restores a wiped server."
-add_tier long bench-hosts 300 "bench/hosts compares three guests with etcd over ssh, and leaves
+add_tier none bench-hosts 300 "bench/hosts compares three guests with etcd over ssh, and leaves
 	nothing behind."
-add_tier long procedure-cuts 630 "The commands of the tier procedures finish their job after a power
+add_tier none procedure-cuts 630 "The commands of the tier procedures finish their job after a power
 	cut at each step."
 add_tier packages debian 900 "The packages build on Debian 12. They install, build through DKMS,
 	run and purge cleanly on Debian 12 and 13."

@@ -91,10 +91,10 @@ make_newest() { # final product version
 
 case "${1-}" in
 redis)
-	version=$(dpkg-query -W -f '${Version}' redis-tools) || die "run tests/lab/install.sh check"
+	version=$(dpkg-query -W -f '${Version}' redis-tools) || die "run tests/lab/install.sh ci"
 	cached "redis-$version" make_installed ;;
 redis-py)
-	version=$(dpkg-query -W -f '${Version}' python3-redis) || die "run tests/lab/install.sh check"
+	version=$(dpkg-query -W -f '${Version}' python3-redis) || die "run tests/lab/install.sh ci"
 	cached "redis-py-$version" make_redis_py ;;
 conf)
 	cached redis-conf make_conf ;;

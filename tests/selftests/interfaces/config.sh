@@ -218,6 +218,7 @@ unprivileged_up() {
 	refuses 2 'no permission to read and write /dev/vda' nobody paxosctl up "$(file_of 1)"
 }
 
+[ -e /sys/module/paxos ] || insmod /paxos.ko
 network_up 3
 format_disks 3
 ok "up: three hosts by their files" all_up
