@@ -103,12 +103,13 @@ build/tool.a build/sanitized.a:
 	rm -f $@
 	$(AR) qcsT $@ $^
 
-# The flags and the source's relative path are those of tests/kunit, so ccache shares the objects.
-# The plain object stands for the headers that the source includes.
+# The compiler's name, the flags and the relative path match tests/kunit, so ccache shares objects.
+# The paths in the .d file would be wrong here, so the plain object stands in for the headers.
 -include ../tests/kunit/user/sanitize.mk
 build/san_core/%.o: $(CORE)/%.c build/core/%.o
 	@mkdir -p $(@D)
-	cd build && $(CC) $(sanitize) -c -o ../$@ ../$<
+	cd build && $(patsubst gcc,cc,$(CC)) $(sanitize) -MMD -MP -c -o $(@:build/%=%) ../$<
+	@rm $(@:.o=.d)
 
 build/san_port.o: port/port.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(CORE_WARNINGS) $(SANITIZE) -MMD -MP -c -o $@ $<
