@@ -92,7 +92,8 @@ static struct entry client_entry(uint64_t client, uint64_t sequence)
 
 static struct entry format_entry(unsigned int format)
 {
-	return entry_of(PAXOS_ENTRY_FORMAT, 1, 0, 0, format, 0);
+	/* In slot 1, the incarnation and the nonce become the seed of the log. */
+	return entry_of(PAXOS_ENTRY_FORMAT, 1, 11, 12, format, 0);
 }
 
 static uint64_t newest;			/* slot of the newest configuration */
@@ -155,16 +156,18 @@ static bool same_tables(void)
 	       released->read(other, length) && today->read(one, length);
 }
 
-static void one_log(void)
+/* The log has format 1 until @format_slot, and then the newest format of the released core. */
+static void one_log(uint64_t format_slot, const char *what)
 {
 	uint64_t slot, first[2], values = 0, configs = 0;
 	struct entry entry;
 	int type[2];
 
+	newest = 0;
 	released->begin(3);
 	today->begin(3);
 	for (slot = 1; slot <= SLOTS; slot++) {
-		if (slot == SLOTS / 2 && released->format > 1)
+		if (slot == format_slot && released->format > 1)
 			entry = format_entry(released->format);
 		else
 			entry = some_entry(slot);
@@ -181,8 +184,7 @@ static void one_log(void)
 	}
 	printf("# %llu slots, %llu values and %llu configurations delivered\n", (ull)slot - 1,
 	       (ull)values, (ull)configs);
-	ok(slot > SLOTS && values > SLOTS / 8 && configs > 100,
-	   "both cores deliver the same entries and write the same tables");
+	ok(slot > SLOTS && values > SLOTS / 8 && configs > 100, what);
 }
 
 /* From here on the released one must not go on. */
@@ -221,10 +223,14 @@ int main(int argc, char **argv)
 	released = load(argv[1]);
 	today = load(argv[2]);
 	state = argc > 3 ? strtoull(argv[3], NULL, 0) : 1;
-	one_log();
-	newer_rules();
-	clients_are_well(100000, "100,000 new clients are accepted after finalizing");
-	clients_are_well(1000000, "none of 1,000,000 more is mistaken for an evicted client");
+	one_log(SLOTS / 2, "both cores deliver the same entries and write the same tables");
+	if (released->format < today->format) {
+		newer_rules();
+		clients_are_well(100000, "100,000 new clients are accepted after finalizing");
+		clients_are_well(1000000, "none of 1,000,000 more is mistaken for an evicted client");
+	}
+	if (released->format > 1)
+		one_log(1, "they also agree on a log that begins in the release's format");
 	printf("1..%u\n", tests);
 	return failed != 0;
 }
