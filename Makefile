@@ -18,6 +18,8 @@
 # make check-packages   test the packages, the units and other Redis servers in Debian 12 and 13
 #     TIER=name         with the five targets above: run any tier; list and list-all describe them
 #     LONG=1            with the same targets: run the campaigns at their full sizes
+# make kunit            run the unit tests in User-mode Linux, with Linux's kunit.py
+#     FILTER=glob       only these suites or cases, such as 'paxos_acceptor.*promise*'
 # make style            run checkpatch, sparse and the script linters
 # make sim SEEDS=A..B   simulate clusters with these seeds
 # make soak MINUTES=n   simulate clusters with new seeds
@@ -151,6 +153,9 @@ check-kernels:
 check-packages:
 	tests/check packages $(TIER)
 
+kunit:
+	tests/kunit/run-in-uml $(if $(FILTER),'$(FILTER)')
+
 bench:
 	tests/lab/install.sh build lab bench
 	tests/bench/run $(if $(BASELINE),--baseline $(BASELINE))
@@ -179,5 +184,5 @@ clean:
 	done
 
 .PHONY: all help headers modules tools install uninstall dkms-source dkms-install dkms-remove \
-	dist deb deb-source rpm list-sources netlink \
+	dist deb deb-source rpm list-sources netlink kunit \
 	style demo test check lab check-kernels check-packages bench profile sim soak mutants fuzz clean

@@ -3,7 +3,7 @@
 #
 # Install the Debian or Ubuntu packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|ci|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains]...
+#	install.sh [--list] [build|test|lab|check|ci|kunit|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains]...
 #
 # The default is build, test, lab, check, ci and kernels.  Missing packages are listed before they
 # are installed; with --list, nothing is installed.  On other distributions, it prints the whole list
@@ -38,6 +38,9 @@ declare -A packages=(
 		 sparse clang $sanitizers llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
 		 xfsprogs"
+
+	# make kunit: User-mode Linux
+	[kunit]="build-essential linux-source xz-utils flex bison bc git python3 rsync"
 
 	# make bench: what it is compared with
 	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs xfsprogs"

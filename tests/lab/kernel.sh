@@ -15,6 +15,7 @@
 #	kernel.sh kcsan		the same with kcsan-kernel.config, for KCSAN and gcov in modules
 #	kernel.sh clang		only headers: those of linux-source, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
+#	kernel.sh kunit		only a source tree, in which tests/kunit/run-in-uml builds
 #
 # A kernel's directory contains a file `env` for other scripts to source:
 #
@@ -218,6 +219,14 @@ make_source() { # final
 		'*/scripts/const_structs.checkpatch' '*/Documentation/dev-tools/checkpatch.rst'
 }
 
+# The largest groups of drivers are half of the source, and only their Kconfig files are needed.
+make_kunit() { # final
+	say "unpacking $tarball"
+	mkdir "$work/out"
+	tar -xf "$tarball" -C "$work/out" --strip-components=1 \
+		--exclude='*/drivers/'{gpu,media,net,scsi,staging}'/*.[ch]'
+}
+
 source_version() {
 	[ -e "$tarball" ] || die "$tarball is missing; run tests/lab/install.sh ci"
 	stat -Lc %s-%Y "$tarball"
@@ -261,6 +270,9 @@ clang)
 source)
 	version=$(source_version)
 	cached "source-$version" make_source ;;
+kunit)
+	version=$(source_version)
+	cached "kunit-$version" make_kunit ;;
 *)
 	usage ;;
 esac
