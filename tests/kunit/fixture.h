@@ -120,10 +120,10 @@ struct lab {
 };
 
 /* For a case that takes seconds in userspace, and so minutes in an emulator. */
-#ifdef __KERNEL__
-#define lab_skip_in_kernel(test)	kunit_skip(test, "runs only in userspace")
+#if defined(__KERNEL__) && !defined(CONFIG_UML)
+#define lab_skip_in_guest(test)	kunit_skip(test, "too slow for an emulator")
 #else
-#define lab_skip_in_kernel(test)	((void)(test))
+#define lab_skip_in_guest(test)	((void)(test))
 #endif
 
 /* init and exit of a suite whose cases use a lab. */

@@ -17,6 +17,8 @@ add_tier kernels stock-trixie-backports 500 "Debian 13's backports: the tests of
 add_tier kernels stock-bullseye 400 "Debian 11's 5.10, which takes the old side of every probe in
 	Kbuild: the cluster tests, fragmented memory and the tier datasync. The lock module is only
 	compiled."
+add_tier kernels kunit-uml 400 "make kunit: the core's unit tests pass in User-mode Linux, and fail
+	with a mutant of the acceptor."
 add_tier kernels toolchains 400 "The modules build with clang, and the tools with clang, musl and
 	_FORTIFY_SOURCE=3."
 add_tier kernels stock-oldest 200 "The modules build for the oldest 6.1 in Debian 12's archive."
@@ -58,6 +60,23 @@ tier_stock-trixie() { "$(sized some all)_selftests_on" stock-trixie; }
 tier_stock-trixie-backports() { "$(sized some all)_selftests_on" stock-trixie-backports; }
 tier_stock-oldest() { builds_for stock-oldest; }
 tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest; }
+
+# The message distinguishes the expected failure from a failed build.
+uml_fails() { # name, message, arguments of run-in-uml...
+	local output verdict=ok
+	if output=$(tests/kunit/run-in-uml "${@:3}" 2>&1) || [[ $output != *"$2"* ]]; then
+		verdict="not ok"
+		echo "# ${output//$'\n'/$'\n'# }"
+	fi
+	echo "$verdict - $1"
+}
+
+tier_kunit-uml() {
+	uml_fails "a mutant of the acceptor fails" "[FAILED] a_promise_holds_for_all_slots" \
+		--mutant tests/sim/mutants/05-acceptor-accepts-below-its-promise.mutant paxos_acceptor
+	uml_fails "a filter that matches nothing fails" "0 tests run" no_such_suite
+	make -s kunit && echo "ok - the suites pass in User-mode Linux"
+}
 
 # Linux 5.10 takes the old side of every probe in Kbuild.  It has no locks, but 5.14 and 5.15 do
 # and Debian has neither, so the lock module is at least compiled here.

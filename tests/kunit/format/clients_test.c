@@ -103,7 +103,7 @@ static void a_table_of_version_2_survives_being_written_and_read(struct kunit *t
 	struct world *w = test->priv;
 	u32 length, cut, i;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	raise_rules(w, 2);
 	clients_come_and_go(test, w, 1, PAXOS_CLIENTS_MAX + 70);
 	length = paxos_table_encode(&w->table, w->bytes);

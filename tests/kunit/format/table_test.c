@@ -378,7 +378,7 @@ static void a_table_of_another_length_is_refused(struct kunit *test)
 	struct world *w = test->priv;
 	u32 length, cut;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	fill(w);
 	length = paxos_table_encode(&w->table, w->bytes);
 	for (cut = 0; cut < length; cut += cut < 4096 || length - cut < 256 ? 1 : 61)
@@ -393,7 +393,7 @@ static void garbage_does_no_harm(struct kunit *test)
 	struct world *w = test->priv;
 	u32 length, i, seed = 1;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	fill(w);
 	length = paxos_table_encode(&w->table, w->bytes);
 	for (i = 0; i < 3000; i++) {

@@ -878,7 +878,7 @@ static void an_intact_disk_is_never_refused(struct kunit *test)
 	struct lab *lab = lab_start(test, 3, 7);
 	u32 i, k;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	for (i = 0; i < 40; i++) {
 		lab_propose(lab, i % 3, "v", i + 1);
 		for (k = 0; k < i % 7; k++)

@@ -37,7 +37,7 @@ static void nor_does_it_come_between_two(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A) | paxos_bit(B));
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	lab->nodes = 1;
 	lab_boot(lab, A);
 	lab->nodes = 3;

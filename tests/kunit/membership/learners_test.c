@@ -60,7 +60,7 @@ static struct lab *group(struct kunit *test, u8 learners)
 	struct lab *lab = lab_start(test, 3, 7);
 	u8 i, k;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	lab_elect(lab, A);
 	while (learners--)
 		change(lab, A, PAXOS_MEMBER_ADD, lab_join(lab));

@@ -4,7 +4,7 @@ CC ?= gcc
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 TODAY := ../../..
 RELEASED := ../../lab/released
-RELEASES := 2bb225b 0e419a1 7570b97 22fbbf82 3465a736
+RELEASES := $(shell awk '/^[0-9]/ { print $$1 }' ../../lab/releases)
 
 check:
 	@bash -c '. ../../lab/cache.sh && skip_without history "the comparison with the releases"' || \

@@ -206,7 +206,7 @@ static void random_loss_costs_less_than_it_costs_tcp(struct kunit *test)
 	struct net *net = warm(test, 80000);
 	struct net_link *link = link_to(net, B);
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	link->lose_one_in = 1000;
 	window_of(net)->threshold = PAXOS_CWND_INITIAL;
 	net_stream(net, 8 * LENGTH, 100 * 80000);
@@ -432,7 +432,7 @@ static void paths_that_share_a_link_keep_its_queue_short(struct kunit *test)
 	struct net *net = test->priv;
 	u32 datagram_us, sent;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	for (datagram_us = 500; datagram_us <= 16000; datagram_us *= 2) {
 		share_link(test, datagram_us);
 		KUNIT_EXPECT_LE(test, fill_both(net, 8 * LENGTH),
@@ -448,7 +448,7 @@ static void a_light_path_does_not_take_a_shared_queue_for_its_route(struct kunit
 	struct net *net = test->priv;
 	u32 datagram_us, i;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	for (datagram_us = 1000; datagram_us <= 12000; datagram_us += datagram_us / 4) {
 		share_link(test, datagram_us);
 		for (i = 0; i < 160; i++) {
@@ -489,7 +489,7 @@ static void a_tenfold_rtt_is_filled_in_20_round_trips(struct kunit *test)
 	struct net *net = test->priv;
 	u32 i;
 
-	lab_skip_in_kernel(test);
+	lab_skip_in_guest(test);
 	for (i = 0; i < ARRAY_SIZE(rtts_us); i++) {
 		net_connect(net, A, B, PAXOS_WIRE_V2, true);
 		warm(test, rtts_us[i][0]);
