@@ -227,8 +227,10 @@ int main(int argc, char **argv)
 	if (released->format < today->format) {
 		newer_rules();
 		clients_are_well(100000, "100,000 new clients are accepted after finalizing");
-		clients_are_well(1000000, "none of 1,000,000 more is mistaken for an evicted client");
 	}
+	/* This takes seconds and involves only the current core, so one release is enough. */
+	if (released->format == 1)
+		clients_are_well(1000000, "none of 1,000,000 more is mistaken for an evicted one");
 	if (released->format > 1)
 		one_log(1, "they also agree on a log that begins in the release's format");
 	printf("1..%u\n", tests);
