@@ -72,8 +72,9 @@ uml_fails() { # name, message, arguments of run-in-uml...
 }
 
 tier_kunit-uml() {
+	local mutant=tests/sim/mutants/05-acceptor-accepts-below-its-promise.mutant
 	uml_fails "a mutant of the acceptor fails" "[FAILED] a_promise_holds_for_all_slots" \
-		--mutant tests/sim/mutants/05-acceptor-accepts-below-its-promise.mutant paxos_acceptor
+		--mutant $mutant paxos_acceptor
 	uml_fails "a filter that matches nothing fails" "0 tests run" no_such_suite
 	make -s kunit && echo "ok - the suites pass in User-mode Linux"
 }
