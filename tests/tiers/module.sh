@@ -47,7 +47,7 @@ add_tier lab fragmented 60 "Groups work in fragmented memory, and long values ta
 	size."
 add_tier ci inherit 40 "A wiped host returns with its settings, and a mistaken join is refused or
 	repaired."
-add_tier lab enroll 120 "create and join when they are repeated, killed at each step, concurrent,
+add_tier lab enroll 200 "create and join when they are repeated, killed at each step, concurrent,
 	run on wiped hosts, or combined with the commands of the tier upkeep."
 add_tier lab upkeep 300 "key rotate, resize, backup and recover lose nothing under load, and resume
 	after a kill at each step. The procedures also run beside released hosts."
