@@ -23,7 +23,7 @@ rc() { at "$1" redis-cli "${access[@]}" "${@:2}"; }
 
 lacks_state() { px "$1" -j status kv | grep '"overtaken":true'; } # node
 
-has_no_leftovers() { is "conf dump.rdb log pid" eval "cd /tmp/redis$1 && echo *"; } # node
+has_no_leftovers() { is "conf dump.rdb dump.rdb.reached log pid" eval "cd /tmp/redis$1 && echo *"; } # node
 
 claims() { [ "$(px "$1" --brief claim list kv | cut -d ' ' -f 2)" -ge "$2" ]; } # node slot
 

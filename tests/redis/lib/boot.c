@@ -59,3 +59,11 @@ int timerfd_settime(int fd, int flags, const struct itimerspec *wanted, struct i
 		time.it_value.tv_sec += boot_s;
 	return syscall(SYS_timerfd_settime, fd, flags, &time, old);
 }
+
+/* Valkey 9.1 binds a module directly to the C library, which would bypass the functions above. */
+void *dlopen(const char *path, int flags)
+{
+	void *(*real)(const char *path, int flags) = dlsym(RTLD_NEXT, "dlopen");
+
+	return real(path, flags & ~RTLD_DEEPBIND);
+}
