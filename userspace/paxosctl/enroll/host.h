@@ -92,7 +92,8 @@ int host_add_peer(struct host *host, const struct conf_peer *peer);
 int host_keep_file(const struct host *host);
 /* Returns when the node has replayed its journal, with its @status. */
 int host_start(struct host *host, struct ipc_status *status);
-/* Starts the unit of --service. */
+/* The unit of --service; NULL if there is none, or on a tie-breaker. */
+const char *host_service(const struct host *host);
 int host_start_service(const struct host *host);
 /* Prints the result. */
 int host_finish(struct host *host);

@@ -11,6 +11,7 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 #include "../group/profile.h"
+#include "../procedure/unit.h"
 #include "host.h"
 
 static bool has_unix_group(const char *name)
@@ -49,7 +50,8 @@ static int apply_leader(struct host *host)
 
 int host_apply_role(struct host *host, bool in_group)
 {
-	return apply_leader(host) ?: apply_gid(host, in_group);
+	return apply_leader(host) ?: apply_gid(host, in_group) ?:
+	       unit_check_service(host_service(host));
 }
 
 /* The settings that must agree always come from the group. */

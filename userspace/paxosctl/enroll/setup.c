@@ -253,7 +253,7 @@ static int check_kept_disk(const struct host *host)
 			 host->conf.add.device);
 }
 
-static const char *service(const struct host *host)
+const char *host_service(const struct host *host)
 {
 	const struct ipc_group_add *add = &host->conf.add;
 
@@ -263,7 +263,7 @@ static const char *service(const struct host *host)
 /* A package may have started the service before it was configured for the group. */
 int host_start_service(const struct host *host)
 {
-	return unit_start_service(service(host), host->written);
+	return unit_start_service(host_service(host), host->written);
 }
 
 /* A running node holds its port and its device, so it is stopped for the last checks. */
@@ -272,7 +272,7 @@ static int check_and_stop(struct host *host, const struct conf *parsed, const ch
 {
 	struct ipc_status status;
 	int code = (why ? host_check_erase(host, why) : check_kept_disk(host)) ?:
-		   group_check_module(host->ipc, &parsed->add) ?: unit_check_service(service(host));
+		   group_check_module(host->ipc, &parsed->add);
 
 	if (!code && running)
 		code = node_stop(&host->conf);
