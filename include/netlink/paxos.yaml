@@ -1560,6 +1560,18 @@ attribute-sets:
       -
         name: pad
         type: pad
+      -
+        name: unapplied
+        type: u32
+        doc: >-
+          The operation, from 1, that it has begun in the slot that ERROR names.
+          Present only if this host has never applied that slot
+      -
+        name: no-space
+        type: flag
+        doc: >-
+          A kernel state machine refuses updates, because too few journals can
+          hold its state; only in replies
   -
     name: report-request
     subset-of: report
@@ -1570,6 +1582,7 @@ attribute-sets:
       - name: digest-slot
       - name: digest
       - name: error
+      - name: unapplied
   -
     name: stray
     name-prefix: paxos-stray-a-

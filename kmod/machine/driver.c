@@ -380,8 +380,8 @@ static noinline void report(struct paxos_machine *machine, const struct paxos_ma
 			"its state is from another log; export it, since a reload discards it" :
 			"the group needs the setting kernel = machine on all hosts",
 			sizeof(report.error));
-	else
-		sm_explain(&machine->sm, report.error, sizeof(report.error));
+	else if (sm_explain(&machine->sm, report.error, sizeof(report.error)))
+		report.no_space = sm_lacks_space(&machine->sm);
 	if (info->error && info->error != machine->told.error)
 		pr_warn_ratelimited("group %s: %s: %s\n", machine->name, machine->sm.ops.name,
 				    report.error);

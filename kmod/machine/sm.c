@@ -352,6 +352,12 @@ static bool has_unusable_checkpoint(const struct sm *sm)
 	       (sm_is_too_large(sm, &c->previous) && sm->view.member[0].trim <= c->previous.base);
 }
 
+/* Whether updates fail only because the voters that can hold the state are not a majority. */
+bool sm_lacks_space(const struct sm *sm)
+{
+	return !sm->error && sm->space.too_small && !sm->space.size;
+}
+
 /* Returns the machine's fault or 0, and describes a fault in @text, whose @size may be 0. */
 int sm_explain(const struct sm *sm, char *text, size_t size)
 {
@@ -367,7 +373,7 @@ int sm_explain(const struct sm *sm, char *text, size_t size)
 	if (sm->space.too_small) {
 		snprintf(text, size, PAXOS_MACHINE_TOO_SMALL "; the state needs %llu MiB%s",
 			 sm->space.too_small, (unsigned long long)(sm_space_needed(sm) >> 20),
-			 sm->space.size ? "" : PAXOS_MACHINE_REFUSES);
+			 sm_lacks_space(sm) ? "; updates fail" : "");
 		return -EFBIG;
 	}
 	if (lacks_checkpoint(sm)) {

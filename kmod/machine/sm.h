@@ -262,6 +262,7 @@ bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request);
 bool sm_next_batch(struct sm *sm, struct sm_request *request);
 void sm_answer(struct sm *sm, enum sm_lane lane, int error, u64 slot, u64 now_ms);
 u64 sm_trim_point(const struct sm *sm);
+bool sm_lacks_space(const struct sm *sm);
 int sm_explain(const struct sm *sm, char *text, size_t size);
 
 /* Internal. */

@@ -200,10 +200,11 @@ const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_SEQUENCE + 1] = {
 	[PAXOS_PROPOSAL_A_SEQUENCE]	= { .type = NLA_U64 },
 };
 
-const struct nla_policy paxos_report_request_policy[PAXOS_REPORT_A_ERROR + 1] = {
+const struct nla_policy paxos_report_request_policy[PAXOS_REPORT_A_UNAPPLIED + 1] = {
 	[PAXOS_REPORT_A_APPLIED]	= { .type = NLA_U64 },
 	[PAXOS_REPORT_A_READY]		= { .type = NLA_FLAG },
 	[PAXOS_REPORT_A_DIGEST_SLOT]	= { .type = NLA_U64 },
 	[PAXOS_REPORT_A_DIGEST]		= { .type = NLA_U64 },
 	[PAXOS_REPORT_A_ERROR]		= { .type = NLA_STRING },
+	[PAXOS_REPORT_A_UNAPPLIED]	= { .type = NLA_U32 },
 };

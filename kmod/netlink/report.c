@@ -33,6 +33,8 @@ static int parse_report(struct paxos_report *report, struct genl_info *info)
 	report->ready = nla_get_flag(tb[PAXOS_REPORT_A_READY]);
 	report->digest_slot = u64_or_zero(tb[PAXOS_REPORT_A_DIGEST_SLOT]);
 	report->digest = u64_or_zero(tb[PAXOS_REPORT_A_DIGEST]);
+	if (tb[PAXOS_REPORT_A_UNAPPLIED])
+		report->unapplied = nla_get_u32(tb[PAXOS_REPORT_A_UNAPPLIED]);
 	if (tb[PAXOS_REPORT_A_ERROR])
 		nla_strscpy(report->error, tb[PAXOS_REPORT_A_ERROR], sizeof(report->error));
 	return 0;

@@ -200,6 +200,8 @@ static bool put_report(struct sk_buff *skb, const struct snapshot *snap,
 
 	if (!nest || nla_put_u64_64bit(skb, PAXOS_REPORT_A_APPLIED, report->applied, pad) ||
 	    (report->ready && nla_put_flag(skb, PAXOS_REPORT_A_READY)) ||
+	    (report->no_space && nla_put_flag(skb, PAXOS_REPORT_A_NO_SPACE)) ||
+	    (report->unapplied && nla_put_u32(skb, PAXOS_REPORT_A_UNAPPLIED, report->unapplied)) ||
 	    nla_put_u64_64bit(skb, PAXOS_REPORT_A_DIGEST_SLOT, report->digest_slot, pad) ||
 	    nla_put_u64_64bit(skb, PAXOS_REPORT_A_DIGEST, report->digest, pad) ||
 	    (*report->error && nla_put_string(skb, PAXOS_REPORT_A_ERROR, report->error)) ||

@@ -238,6 +238,8 @@ int ipc_claim_report(struct ipc *ipc, const char *group, const char *name,
 	NLA_PUT_U64(message, PAXOS_REPORT_A_APPLIED, report->applied);
 	if (report->ready)
 		NLA_PUT_FLAG(message, PAXOS_REPORT_A_READY);
+	if (report->unapplied)
+		NLA_PUT_U32(message, PAXOS_REPORT_A_UNAPPLIED, report->unapplied);
 	NLA_PUT_U64(message, PAXOS_REPORT_A_DIGEST_SLOT, report->digest_slot);
 	NLA_PUT_U64(message, PAXOS_REPORT_A_DIGEST, report->digest);
 	if (report->error[0])

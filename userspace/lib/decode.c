@@ -107,6 +107,8 @@ static void decode_report(struct nlattr *nest, struct ipc_claim *claim)
 	claim->reported_ms = ipc_u64(attr[PAXOS_REPORT_A_AGO_MS]);
 	report->applied = ipc_u64(attr[PAXOS_REPORT_A_APPLIED]);
 	report->ready = attr[PAXOS_REPORT_A_READY];
+	report->no_space = attr[PAXOS_REPORT_A_NO_SPACE];
+	report->unapplied = ipc_u32(attr[PAXOS_REPORT_A_UNAPPLIED]);
 	report->digest_slot = ipc_u64(attr[PAXOS_REPORT_A_DIGEST_SLOT]);
 	report->digest = ipc_u64(attr[PAXOS_REPORT_A_DIGEST]);
 	ipc_string(attr[PAXOS_REPORT_A_ERROR], report->error, sizeof(report->error));

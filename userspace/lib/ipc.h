@@ -91,6 +91,8 @@ struct ipc_bad_link {
 struct ipc_report {
 	uint64_t applied;	/* the last slot in its state */
 	bool ready;		/* it has the state, and follows the log */
+	bool no_space;		/* see PAXOS_REPORT_A_NO_SPACE */
+	uint32_t unapplied;	/* see PAXOS_REPORT_A_UNAPPLIED */
 	uint64_t digest_slot;	/* of the last comparison; 0: none */
 	uint64_t digest;
 	char error[PAXOS_REASON_MAX + 1];	/* or warning; arbitrary bytes; empty: none */

@@ -495,7 +495,8 @@ static void test_fatal_entry(void)
 {
 	const struct ipc_claim crashed = {
 		.name = "redis", .slot = 60, .reported = true, .running_known = true,
-		.report = { .applied = 89, .error = "has not finished applying slot 90.2" },
+		.report = { .applied = 89, .unapplied = 2,
+			    .error = "has not finished applying slot 90.2" },
 	};
 
 	begin("an entry that no server has applied");
@@ -511,7 +512,7 @@ static void test_fatal_entry(void)
 	members_slot = 0;
 
 	scene = "an entry that a server may have applied";
-	strcpy(two->claim[0].report.error, "has not finished applying slot 90");
+	two->claim[0].report.unapplied = 0;
 	never_prints("status kv", "skip-entry");
 	prints("status kv", EXIT_DONE, "which node 2 may have acknowledged");
 

@@ -15,6 +15,8 @@
 #define READY		0x8
 #define PRESENCE	0x30	/* enum paxos_presence */
 #define PRESENCE_SHIFT	4
+#define NO_SPACE	0x40
+#define UNAPPLIED_SHIFT	32
 
 #define AGE_MAX_US	0x4000000000000000ull	/* so that an age is never negative */
 
@@ -32,6 +34,8 @@ static void write_claim(const struct paxos_reported_claim *claim, u64 now_us,
 		.digest = cpu_to_le64(report->digest),
 		.flags = cpu_to_le64((claim->held ? HELD : 0) | (claim->saved ? SAVED : 0) |
 				     report->presence << PRESENCE_SHIFT |
+				     (u64)report->unapplied << UNAPPLIED_SHIFT |
+				     (report->no_space ? NO_SPACE : 0) |
 				     (report->known ? REPORTED : 0) | (report->ready ? READY : 0)),
 	};
 	u32 length = strlen(report->error);
@@ -102,6 +106,8 @@ static bool read_claim(struct paxos_reported_claim *claim, u64 now_us,
 	report->presence = (flags & PRESENCE) >> PRESENCE_SHIFT;
 	report->known = flags & REPORTED;
 	report->ready = flags & READY;
+	report->no_space = flags & NO_SPACE;
+	report->unapplied = flags >> UNAPPLIED_SHIFT;
 	report->at_us = now_us - port_min(le64_to_cpu(wire.age_us), AGE_MAX_US);
 	report->applied = le64_to_cpu(wire.applied);
 	report->digest_slot = le64_to_cpu(wire.digest_slot);

@@ -17,6 +17,8 @@ struct paxos_report {
 	u8 presence;			/* enum paxos_presence; from the kernel, and always valid */
 	bool known;			/* it has reported, so the rest is valid */
 	bool ready;
+	bool no_space;
+	u32 unapplied;
 	u64 at_us;			/* when, by this node's clock; wraps if before its start */
 	u64 applied;
 	u64 digest_slot;

@@ -5,6 +5,7 @@
  * The kernel keeps a report after its process has died.  The next process therefore knows roughly
  * where a crash happened, and reports each slot in that region before it applies the slot.
  */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -52,13 +53,6 @@ uint64_t reporter_slot(const char *error)
 	return phrase ? strtoull(phrase + strlen(REPORTER_APPLYING), NULL, 10) : 0;
 }
 
-uint32_t reporter_unfinished_value(const char *error)
-{
-	const char *dot = reporter_says(error, UNFINISHED) ? strchr(error, '.') : NULL;
-
-	return dot ? strtoul(dot + 1, NULL, 10) : 0;
-}
-
 void reporter_open(struct reporter *reporter, struct session *session,
 		   const struct ipc_status *status, const char *name)
 {
@@ -69,6 +63,7 @@ void reporter_open(struct reporter *reporter, struct session *session,
 	*reporter = (struct reporter){ .session = session };
 	if (slot) {
 		reporter->suspect = slot;
+		reporter->unapplied = last->report.unapplied;
 		snprintf(reporter->inherited, sizeof(reporter->inherited), "%s%.*s",
 			 reporter_says(last->report.error, REPORTER_FAILED) ? EARLIER : "",
 			 PAXOS_REASON_MAX - (int)strlen(EARLIER), last->report.error);
@@ -80,7 +75,12 @@ void reporter_open(struct reporter *reporter, struct session *session,
 /* A report that fails is replaced by the next periodic one. */
 static void transmit(struct reporter *reporter, uint64_t now)
 {
-	session_report(reporter->session, &reporter->sent);
+	struct ipc_report *sent = &reporter->sent;
+
+	if (session_report(reporter->session, sent) == -EOPNOTSUPP && sent->unapplied) {
+		sent->unapplied = 0;	/* unknown to module 0.4.0 */
+		session_report(reporter->session, sent);
+	}
 	reporter->due_us = now + REPORT_US;
 }
 
@@ -92,8 +92,10 @@ void reporter_update(struct reporter *reporter, struct ipc_report *report, uint6
 		return;
 	if (report->ready)
 		reporter->suspect = 0;
-	if (report->applied < reporter->suspect && !report->error[0])
+	if (report->applied < reporter->suspect && !report->error[0]) {
 		strcpy(report->error, reporter->inherited);
+		report->unapplied = reporter->unapplied;
+	}
 	if (now < reporter->due_us && report->ready == sent->ready &&
 	    report->digest_slot == sent->digest_slot && !strcmp(report->error, sent->error))
 		return;
@@ -120,6 +122,7 @@ void reporter_applying(struct reporter *reporter, uint64_t slot, uint32_t value)
 			 value);
 	else
 		snprintf(sent->error, sizeof(sent->error), UNFINISHED "%" PRIu64, slot);
+	sent->unapplied = reporter->suspect ? value : 0;
 	transmit(reporter, now);
 }
 
@@ -140,6 +143,7 @@ void reporter_close(struct reporter *reporter, uint64_t applied, const char *why
 		return;
 	reporter->sent.applied = applied;
 	reporter->sent.ready = false;
+	reporter->sent.unapplied = 0;
 	snprintf(reporter->sent.error, sizeof(reporter->sent.error), "%s%s",
 		 is_last(why) ? "" : REPORTER_FAILED ": ", why);
 	transmit(reporter, 0);

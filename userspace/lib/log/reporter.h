@@ -27,6 +27,7 @@ struct reporter {
 	uint64_t suspect;
 	uint64_t watch_us;		/* until then; 0: the slot was not reached yet */
 	char inherited[PAXOS_REASON_MAX + 1];	/* the previous process's error about that slot */
+	uint32_t unapplied;		/* from the same report */
 };
 
 /* Finds out from @status how the previous process with the claim @name ended. */
@@ -46,8 +47,6 @@ void reporter_close(struct reporter *reporter, uint64_t applied, const char *why
 
 /* The slot that a program was applying when it reported @error, or 0. */
 uint64_t reporter_slot(const char *error);
-/* The value of that slot which the program had begun but not finished, or 0. */
-uint32_t reporter_unfinished_value(const char *error);
 /* The last report of the program @name on @peer, or NULL. */
 const struct ipc_claim *reporter_find(const struct ipc_peer *peer, const char *name);
 /* The same, but only if the peer is up, and its program is running and has not failed. */

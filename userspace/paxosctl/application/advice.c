@@ -34,7 +34,7 @@ static uint32_t unapplied_operation(const struct replica *replica, uint64_t slot
 {
 	const char *error = replica->up ? replica_error(replica) : NULL;
 
-	return error && reporter_slot(error) == slot ? reporter_unfinished_value(error) : 0;
+	return error && reporter_slot(error) == slot ? replica->claim->report.unapplied : 0;
 }
 
 /* A host that was removed or rebuilt after @slot no longer reports what it has applied. */

@@ -290,8 +290,7 @@ bool machine_lacks_space(const struct ipc_status *status)
 
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		for (const struct replica *at = app.replica; app.in_log && at->node; at++) {
-			if (replica_small_journal(at) &&
-			    strstr(replica_error(at), PAXOS_MACHINE_REFUSES))
+			if (at->up && replica_error(at) && at->claim->report.no_space)
 				refuses = true;
 			/* Another host may still work, with a smaller state_max. */
 			else if (is_running(at))
