@@ -11,7 +11,7 @@ with Multi-Paxos. Acknowledged values survive crashes, power failures and
 network partitions, and the log stays available while a majority is up.}
 
 Name:           paxos
-Version:        0.4.0
+Version:        0.5.0
 Release:        1%{?dist}
 Summary:        Replicated log in the Linux kernel
 License:        GPL-2.0-only AND GPL-2.0-only WITH Linux-syscall-note AND LGPL-2.1-only
@@ -187,6 +187,14 @@ fi
 %{python3_sitelib}/paxos/
 
 %changelog
+* Sat Jan 02 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.5.0-1
+- Read upgrade.md first. The log format does not change
+- Update copies of the systemd drop-in for locks
+- A tie-breaker among five or more voters waits for more copies
+- Journals in files commit faster, and idle nodes test their disks
+- A rebuilt host inherits its settings; add paxosctl retire and learn --since
+- libpaxos limits the work that other hosts request
+
 * Thu Dec 31 2026 paxos.ko maintainers <maintainers@paxos.example> - 0.4.0-1
 - Read upgrade.md first. The log format does not change
 - Add state machines for kernel modules
