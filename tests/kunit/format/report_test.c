@@ -8,7 +8,9 @@ static const struct paxos_node_report sample = {
 	.profiles = true, .profile = { .node = 0x0101, .priority = 7, .gid = "redis" },
 	.claim = {
 		{ "libpaxos", true, true, 50,
-		  { PAXOS_PRESENCE_ABSENT, true, true, 8000, 60, 55, ~0ull, "disk\tfull" } },
+		  { .presence = PAXOS_PRESENCE_ABSENT, .known = true, .ready = true,
+		    .no_space = true, .unapplied = 0x80000002, .at_us = 8000, .applied = 60,
+		    .digest_slot = 55, .digest = ~0ull, .error = "disk\tfull" } },
 		{ "backup", true, false, 45 },
 	},
 };

@@ -369,6 +369,8 @@ int link_report(struct link *link, const char *name, const struct ipc_report *re
 
 	(void)name;
 	(void)generation;
+	if (report->unapplied && !faccessat(link->directory, "module-0.4.0", F_OK, 0))
+		return -EOPNOTSUPP;
 	snprintf(file, sizeof(file), "reports%u", link->node);
 	fd = openat(link->directory, file, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 	if (fd < 0 || write(fd, report, sizeof(*report)) != sizeof(*report))
