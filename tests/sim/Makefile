@@ -111,17 +111,19 @@ build/sanitized/%.o: ../../%.c
 
 -include $(wildcard build/*/*/*/*.d build/*/*/*/*/*.d)
 
-test: sim unit-locks layers
+# Tiers that run at the same time share this directory, so they build under a lock.
+locked_make = flock . $(MAKE)
+
+test:
+	+$(locked_make) sim unit-locks layers
 	./sim --seeds 1..100
 	./unit-locks
-
-# Tiers of make lab that run at the same time share this directory, so they build under a lock.
-locked_make = flock . $(MAKE)
 
 check: test
 	$(MAKE) variants
 
-variants: all digest
+variants:
+	+$(locked_make) all digest
 	$(MAKE) locks
 	./unit
 	flips/flips 1000
