@@ -109,6 +109,18 @@ static int apply(void *ctx, const struct paxos_update *update)
 	return 0;
 }
 
+static void count_attempt(const struct sm *sm, u64 slot)
+{
+	if (sm->checkpoints.newest.base > users.attempts.after) {
+		users.attempts.after = sm->checkpoints.newest.base;
+		users.attempts.count = 0;
+	}
+	if (slot > users.attempts.slot) {
+		users.attempts.slot = slot;
+		users.attempts.count++;
+	}
+}
+
 static int save(void *ctx, void *buffer, u64 slot)
 {
 	const struct user *user = ctx;
@@ -125,6 +137,7 @@ static int save(void *ctx, void *buffer, u64 slot)
 	trace(users.sim, "n%u: machine saves %u bytes at slot %llu", id_of(user), label.length,
 	      slot);
 	memcpy(buffer, bytes_of(&label), label.length);
+	count_attempt(user->driver->sm, slot);
 	totals.saves++;
 	return label.length;
 }

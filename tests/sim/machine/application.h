@@ -23,6 +23,10 @@ struct users {
 	u32 state_max;
 	bool full_states;		/* every state has @state_max bytes */
 	bool unstable_save;		/* equal states are saved as different bytes */
+	struct {
+		u64 after, slot;	/* the newest complete checkpoint, and the latest save */
+		u32 count;		/* saves since that checkpoint, at different slots */
+	} attempts;
 	u32 failure_ppm;		/* a callback returns -ENOMEM */
 	u32 small;			/* mask of the nodes whose journal is too small */
 	u32 opens;

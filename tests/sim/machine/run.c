@@ -275,7 +275,14 @@ static void trace_machines(struct sim *sim)
 	}
 }
 
-/* Returns false if the group has legitimately lost its quorum. */
+/* Crashes can interrupt more writers than were planned; see the limit in kmod/machine/README.md. */
+static bool attempts_filled_journal(const struct node *node)
+{
+	return users.unstable_save && users.attempts.count > 3 &&
+	       drivers.of[node->index].told.error == -ENOSPC;
+}
+
+/* Returns false if the group has legitimately lost its quorum, or its space. */
 static bool expect_progress(struct sim *sim, const char *check)
 {
 	u64 until_us = sim->now_us + 2 * recover_patience_us(sim) + 20 * SECOND_US;
@@ -288,7 +295,7 @@ static bool expect_progress(struct sim *sim, const char *check)
 		sim->blocked |= !sim_quorum(sim, healthy_members(sim)) &&
 				(users.small || !recover_possible(sim));
 	} while (node && sim->now_us < until_us && !sim->blocked);
-	sim->blocked |= node && harm_unbearable(sim);
+	sim->blocked |= node && (harm_unbearable(sim) || attempts_filled_journal(node));
 	trace_machines(sim);
 	if (node && !sim->blocked)
 		sim_fail(sim, "%s: n%u is stuck in phase %u with error %d", check, node->id,
