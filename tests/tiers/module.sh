@@ -14,7 +14,7 @@ add_tier ci timing 105 "Message delays, priority, memory pressure, learners and 
 add_tier ci realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
 	gives for a stall."
 add_tier kernels debug 900 "The cluster tests, hostile input and the lock ioctls on the debug
-	kernel (KASAN, lockdep, kmemleak). Size: 2,000 messages; with LONG=1, a million."
+	kernel (KASAN, lockdep, kmemleak). Size: 10,000 messages; with LONG=1, a million."
 add_tier kernels faults 1100 "Injected allocation and I/O failures on the debug kernel. Size: 8
 	failing starts; with LONG=1, 18."
 add_tier lab selftests-long 380 "Floods and tampering, terminal screens, 1,000 proposers, a slow

@@ -11,8 +11,7 @@ lab) many=10000 each=10000 disks=200 ;;
 long) many=1000000 each=50000 disks=50000 ;;
 esac
 # Timing decides which requests succeed.  Among 2,000, several commands succeed once or never.
-requests=$each
-[ "$size" != full ] || requests=10000
+requests=$((each > 10000 ? each : 10000))
 messages=${messages:-$((many > requests ? many : requests))}
 datagrams=${datagrams:-$many}
 starts=${starts:-$disks}

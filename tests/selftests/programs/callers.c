@@ -158,6 +158,8 @@ static struct nlattr *put_report(void)
 	memset(text, below(256), sizeof(text));
 	put_number(PAXOS_REPORT_A_APPLIED, 8);
 	if (below(2))
+		put_number(PAXOS_REPORT_A_UNAPPLIED, 4);
+	if (below(2))
 		raw_put(PAXOS_REPORT_A_ERROR, text, below(sizeof(text)));
 	if (!below(4))
 		put_number(1 + below(PAXOS_REPORT_A_MAX + 1), 8);
@@ -249,11 +251,25 @@ static void put_sound_group(int device_fd)
 	raw_put(PAXOS_A_LISTEN, &listen, sizeof(listen));
 }
 
+static bool is_unclaimed(void)
+{
+	int fd = open(device, O_RDONLY | O_EXCL | O_CLOEXEC);
+
+	return fd >= 0 && !close(fd);
+}
+
+/* Most commands need a group, so it is seldom deleted, and added often while it is missing. */
+static uint8_t draw_command(void)
+{
+	if (!below(32) && is_unclaimed())
+		return PAXOS_CMD_GROUP_ADD;
+	return below(256) ? PAXOS_CMD_GROUP_DEL + 1 + below(PAXOS_CMD_MAX - 1) :
+			    below(8) ? PAXOS_CMD_GROUP_ADD : PAXOS_CMD_GROUP_DEL;
+}
+
 static void ask(uint32_t number)
 {
-	/* To delete the group is done seldom, and soon made good, or there would be none. */
-	uint8_t command = below(256) ? PAXOS_CMD_GROUP_DEL + 1 + below(PAXOS_CMD_MAX - 1) :
-				       below(8) ? PAXOS_CMD_GROUP_ADD : PAXOS_CMD_GROUP_DEL;
+	uint8_t command = draw_command();
 	bool adds = command == PAXOS_CMD_GROUP_ADD;
 	int device_fd = adds ? open(device, O_RDWR | O_EXCL | O_CLOEXEC) : -1;
 	static const uint16_t flags[] = { NLM_F_ACK, NLM_F_ACK, NLM_F_ACK, 0, NLM_F_DUMP };
