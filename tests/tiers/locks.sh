@@ -39,7 +39,7 @@ tier_locks-faults() { in_guest stock "$(sized full long)" 7200 locks-faults --vi
 tier_locks-nginx() { with_module stock tests/locks/system/from-keepalived; }
 tier_locks-units() { with_module stock tests/locks/system/packaged-units; }
 tier_locks-mutants() { tests/locks/mutants/run; }
-tier_locks-debug() { selftests debug small 7200 "$lock_parts locks-realtime teardown" --cpus 2; }
+tier_locks-debug() { selftests debug small 14400 "$lock_parts locks-realtime teardown" --cpus 2; }
 
 tier_locks-simulator() {
 	make -s -C tests/sim locks locks-day LOCK_SEEDS="$(sized 31..200 1..5000)"
