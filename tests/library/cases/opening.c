@@ -310,6 +310,7 @@ static int save_what_fits(void *user, int fd)
 	off_t start = lseek(fd, 0, SEEK_CUR);
 
 	require(!ftruncate(fd, start + system_fitting(fd, *(size_t *)user, start)));
+	errno = 0;
 	return 0;
 }
 
