@@ -23,7 +23,7 @@ add_tier lab locks-faults 200 "One host serves a floating address, whichever pro
 add_tier lab locks-simulator 120 "The lock state machine on simulated clusters, and a simulated day
 	of flapping hosts. Size: 170 seeds, and three hours in mode basic; with LONG=1, 5,000, and a
 	day."
-add_tier none locks-debug 7000 "All lock scenarios on the debug kernel, with two CPUs."
+add_tier none locks-debug 7000 "All lock scenarios on the debug kernel, the races with two CPUs."
 add_tier none locks-keepalived 1200 "The outages of a floating address meet their goals beside
 	keepalived."
 
@@ -31,15 +31,23 @@ need history locks-upgrade
 need root locks-recipes locks-nginx locks-units locks-keepalived
 background_tiers+=(locks-simulator)
 
-lock_parts="locks locks-checks locks-fencing locks-rights locks-calls locks-groups locks-expiry"
-lock_parts+=" locks-turns locks-escapes locks-holders"
+lock_scenarios="locks locks-checks locks-fencing locks-rights locks-groups locks-turns locks-escapes"
+lock_scenarios+=" locks-holders"
+lock_races="locks-calls locks-expiry"
+lock_parts="$lock_scenarios $lock_races"
 
 tier_locks() { in_guest stock full 900 locks-quick --virtual-time; }
 tier_locks-faults() { in_guest stock "$(sized full long)" 7200 locks-faults --virtual-time; }
 tier_locks-nginx() { with_module stock tests/locks/system/from-keepalived; }
 tier_locks-units() { with_module stock tests/locks/system/packaged-units; }
 tier_locks-mutants() { tests/locks/mutants/run; }
-tier_locks-debug() { selftests debug small 14400 "$lock_parts locks-realtime teardown" --cpus 2; }
+
+# In real time, the debug kernel is too slow for the default timeouts that most scenarios test.
+tier_locks-debug() {
+	local status=0
+	selftests debug small 7200 "$lock_races locks-realtime teardown" --cpus 2 || status=1
+	in_guest debug full 14400 "$lock_scenarios teardown" --virtual-time && return $status
+}
 
 tier_locks-simulator() {
 	make -s -C tests/sim locks locks-day LOCK_SEEDS="$(sized 31..200 1..5000)"

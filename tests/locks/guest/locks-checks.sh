@@ -456,10 +456,11 @@ scenario "a waiter that becomes unfit as it gets the lock passes it on" unfit_at
 scenario "the same with -F" unfit_at_the_grant -F
 scenario "the command is stopped if the keeper is killed" keeper_is_killed
 scenario "the same with -F" keeper_is_killed -F
-quick_scenario "a blocked log does not delay a hand-over" \
+needs ext4 quick_scenario "a blocked log does not delay a hand-over" \
 	with_frozen_log 'the check exited' moves_within 3000 b a script a.check false
-scenario "the same if the keeper is killed" with_frozen_log 'was killed' moves_within 500 b a kill_keeper a
-scenario "a blocked log does not keep the address in a partition" \
+needs ext4 scenario "the same if the keeper is killed" \
+	with_frozen_log 'was killed' moves_within 500 b a kill_keeper a
+needs ext4 scenario "a blocked log does not keep the address in a partition" \
 	with_frozen_log 'about to expire' eval 'cut_off 1 && follows b a'
 scenario "the guard closes a pipe when the command exits" pipe_is_not_kept_open
 scenario "guards do not accumulate on a full pipe" full_pipe_collects_no_guards
@@ -481,7 +482,7 @@ quick_scenario "the fence kills the command of a stopped keeper" counts fenced 1
 scenario "a waiter with a stopped keeper does not keep the lock" keeper_stopped_before_the_grant
 scenario "a worker that outlives the keeper and the guard is killed" only_a_worker_survives
 scenario "a holder on a hung disk loses its address, and is overdue" hung_data_disk
-scenario "a keeper in state D does not keep the address" keeper_in_state_d
+needs freezer scenario "a keeper in state D does not keep the address" keeper_in_state_d
 scenario "--stop-timeout applies to a move" planned_stop px 3 -t 60 move kv x 2
 scenario "and to standby" planned_stop standby 1 on
 scenario "but not to a partition" failure_does_not_wait cut_off 1
@@ -500,7 +501,7 @@ scenario "standby applies to other users, whatever the umask" standby_ignores_th
 scenario "without a quorum, the probe fails and a killed holder is not listed" stale_probe
 scenario "--min-hold outlasts the failure of the host" cron_job_runs_once
 scenario "the metrics show a lock without a standby or a holder" metrics_name_the_lock
-scenario "a killed holder that cannot exit does not count" metrics_show_a_stuck_holder
+needs freezer scenario "a killed holder that cannot exit does not count" metrics_show_a_stuck_holder
 scenario "the list has ages and local pids" lists_details
 scenario "a host that was away across a trim can move a lock" notes_survive_a_trim
 end_locks

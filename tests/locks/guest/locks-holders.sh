@@ -136,14 +136,10 @@ begin_locks "holders"
 quick_scenario "--user sets the ids, groups and environment, and drops capabilities" has_the_identity
 scenario "a wrong user or a missing capability fails before the wait" mistakes_fail_at_once
 scenario "a holder with --user is fenced" user_is_fenced
-if grep -qw ext4 /proc/filesystems; then
-	scenario "--private-mounts unmounts a shared disk before the next holder starts" \
-		shared_disk_survives true
-	scenario "also if the command has left its cgroup" \
-		shared_disk_survives "echo 0 >$cgroups/a/cgroup.procs"
-else
-	skip "--private-mounts unmounts a shared disk" "ext4 is not built into this kernel"
-fi
+needs ext4 scenario "--private-mounts unmounts a shared disk before the next holder starts" \
+	shared_disk_survives true
+needs ext4 scenario "also if the command has left its cgroup" \
+	shared_disk_survives "echo 0 >$cgroups/a/cgroup.procs"
 scenario "a holder in a container is fenced, and the container survives" container_is_fenced true
 scenario "also if it has left its cgroup" container_is_fenced 'echo 0 >/sys/fs/cgroup/cgroup.procs'
 scenario "a holder that is the init process of a container is fenced" container_init_is_fenced

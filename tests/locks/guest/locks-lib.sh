@@ -238,6 +238,15 @@ quick_scenario() { ok "$1" run_scenario "${@:2}"; } # name command...
 
 scenario() { [ -n "$quick_only" ] || quick_scenario "$@"; }
 
+# needs FEATURE scenario NAME COMMAND...: the debug kernel lacks ext4 and the freezer.
+needs() {
+	if grep -qw "$1" /proc/filesystems /proc/cgroups; then
+		"${@:2}"
+	else
+		skip "$3" "this kernel has no $1 support"
+	fi
+}
+
 start_lock_cluster() {
 	{ [ -e /sys/module/paxos_lock ] || insmod /paxos_lock.ko; } && format_disks 3 --size 16M &&
 		start_cluster 3 && is_current 1 && is_current 2 && is_current 3
