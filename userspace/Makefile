@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # make [all]	build libpaxos, paxosctl/paxosctl and redis/paxos.so; Redis itself is not needed
-# make check	unit tests, TAP
+# make check	run the tests and print TAP; check-units and check-files are its two parts
 # make install	DESTDIR= prefix=/usr/local: install everything except the Redis module
 # make uninstall	with the same variables: remove it
 # make clean
@@ -46,7 +46,7 @@ objects := $(sources:.c=.o) $(core) $(library)
 tests := $(patsubst %.c,%,$(wildcard tests/test_*.c))
 
 .SECONDARY:
-.PHONY: all lib redis check install install-library uninstall clean FORCE
+.PHONY: all lib redis check check-units check-files install install-library uninstall clean FORCE
 
 all: $(tool) lib redis
 
@@ -142,8 +142,10 @@ build/application-mutant: build/application-mutant.c tests/test_application.o bu
 	$(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/status -w
 
-check: $(tool) lib $(tests)
-	@tests/run $(tests) tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)
+check check-units: selected += $(tests)
+check check-files: selected += tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)
+check check-units check-files: $(tool) lib $(tests)
+	@tests/run $(selected)
 
 # Where each shell looks by itself.
 completions = bash:$(datadir)/bash-completion/completions/paxosctl zsh:$(zshdir)/_paxosctl \

@@ -3,11 +3,14 @@
 #
 # Tiers that test the sources on the host.
 
-add_tier test,check tools 80 "Parsing and output of paxosctl, configuration files, inspect on
-	corrupt images, manual pages, completion, compiler flags and the systemd unit."
-add_tier test,check core 85 "Each safety rule, the codecs and replay, with sanitizers. The real
-	journal on a RAM disk, with power cuts. Released cores deliver a log like the current one,
-	and interface numbers are unchanged."
+add_tier test,check tools 30 "Parsing and output of paxosctl, configuration files, and inspect on
+	corrupt images."
+add_tier test,ci tools-files 45 "Manual pages, completion, metrics, compiler flags, make install and
+	the systemd unit."
+add_tier test,check core 60 "Each safety rule, the codecs and replay, with sanitizers. The real
+	journal on a RAM disk, with power cuts."
+add_tier test,ci released-cores 45 "Released cores deliver a log like the current one, and interface
+	numbers are unchanged."
 add_tier test,check seeds 25 "100 simulator seeds and the lock machine's unit tests pass, and the core's
 	directories depend one way."
 add_tier test,ci static 12 "The files generated from the YNL specification are up to date.
@@ -34,7 +37,8 @@ add_tier lab released-options 25 "Command lines and configuration files parse as
 background_tiers+=(simulator explore seeds style mutants disk-mutants
 	simulator-long explore-long salvage)
 
-tier_tools() { make -s -C userspace check; }
+tier_tools() { flock userspace make -s -C userspace check-units; }
+tier_tools-files() { flock userspace make -s -C userspace check-files; }
 tier_seeds() { make -s -C tests/sim test; }
 
 # A tree without a repository cannot get the history, but a shallow clone can.
@@ -61,11 +65,8 @@ tier_static() {
 		tests/lab/run-mutants -n
 }
 
-tier_core() {
-	make -s -C tests/kunit user && make -s -C tests/kunit/disk check &&
-		make -s -C tests/kunit/released check
-}
-
+tier_core() { make -s -C tests/kunit user && make -s -C tests/kunit/disk check; }
+tier_released-cores() { make -s -C tests/kunit/released check; }
 tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)"; }
 tier_explore() { make -s -C tests/explore check; }
 tier_simulator() { make -s -C tests/sim variants; }
