@@ -240,9 +240,9 @@ scenario() { [ -n "$quick_only" ] || quick_scenario "$@"; }
 
 # needs FEATURE scenario NAME COMMAND...: the debug kernel lacks ext4 and the freezer.
 needs() {
-	if grep -qw "$1" /proc/filesystems /proc/cgroups; then
+	if grep -qw "$1" /proc/filesystems /proc/cgroups || modprobe "$1" 2>/dev/null; then
 		"${@:2}"
-	else
+	elif [ -z "$quick_only" ] || [ "$2" = quick_scenario ]; then
 		skip "$3" "this kernel has no $1 support"
 	fi
 }
