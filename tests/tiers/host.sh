@@ -3,13 +3,13 @@
 #
 # Tiers that test the sources on the host.
 
-add_tier test,check tools 30 "Parsing and output of paxosctl, configuration files, and inspect on
+add_tier test,check tools 45 "Parsing and output of paxosctl, configuration files, and inspect on
 	corrupt images."
-add_tier test,ci tools-files 45 "Manual pages, completion, metrics, compiler flags, make install and
+add_tier test,ci tools-files 25 "Manual pages, completion, metrics, compiler flags, make install and
 	the systemd unit."
 add_tier test,check core 60 "Each safety rule, the codecs and replay, with sanitizers. The real
 	journal on a RAM disk, with power cuts."
-add_tier test,ci released-cores 45 "Released cores deliver a log like the current one, and interface
+add_tier test,ci released-cores 25 "Released cores deliver a log like the current one, and interface
 	numbers are unchanged."
 add_tier test,check seeds 25 "100 simulator seeds and the lock machine's unit tests pass, and the core's
 	directories depend one way."
@@ -34,7 +34,7 @@ add_tier lab salvage 200 "Salvage after a zeroed block on each of three disks, a
 	Size: 60 combinations; with LONG=1, 300."
 add_tier lab released-options 25 "Command lines and configuration files parse as in 0.3.0."
 
-background_tiers+=(simulator explore seeds style mutants disk-mutants
+background_tiers+=(core simulator explore seeds style mutants disk-mutants
 	simulator-long explore-long salvage)
 
 tier_tools() { flock userspace make -s -C userspace check-units; }

@@ -23,7 +23,7 @@ add_tier lab locks-faults 200 "One host serves a floating address, whichever pro
 add_tier lab locks-simulator 120 "The lock state machine on simulated clusters, and a simulated day
 	of flapping hosts. Size: 170 seeds, and three hours in mode basic; with LONG=1, 5,000, and a
 	day."
-add_tier none locks-debug 7000 "All lock scenarios on the debug kernel, the races with two CPUs."
+add_tier none locks-debug 4400 "All lock scenarios on the debug kernel, the races with two CPUs."
 add_tier none locks-keepalived 1200 "The outages of a floating address meet their goals beside
 	keepalived."
 
