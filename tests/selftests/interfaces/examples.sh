@@ -11,8 +11,13 @@ from_c() { # its slot is that of the value
 
 [ -e /sys/module/paxos ] || insmod /paxos.ko
 network_up 3
-ok "format one for the examples" format_disks 1
-ok "start it" start_cluster 1
+ok "format two for the examples" format_disks 2
+ok "start them" start_cluster 2
 ok "a value from C" from_c
 ok "a refusal" refuses 1 'refused: ' at 1 /selftests/example nope x
-ok "stop it" stop_cluster 1
+ok "an oversized value is refused with the limit" \
+	refuses 1 '1 to 32768 bytes' at 1 /selftests/example kv "$(printf '%32769s' x)"
+ok "stop one" stop_node 2
+ok "without a quorum, the outcome is unknown" \
+	refuses 1 'may still be chosen' at 1 /selftests/example kv x
+ok "stop the other" stop_node 1

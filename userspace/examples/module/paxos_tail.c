@@ -43,7 +43,7 @@ static int __init tail_init(void)
 	int err;
 
 	if (!group)
-		return -ENOENT;
+		return -ENODEV;		/* insmod would report ENOENT as an unknown symbol */
 	err = paxos_propose(group, "hello", 5, 10 * HZ, &slot);
 	if (!err)
 		err = paxos_learn_start(group, slot, &learner);
