@@ -14,11 +14,13 @@ disk_stat() { # field node...: the sum over their disks
 	done | awk -v field="$1" '{ sum += $field } END { print sum }'
 }
 
+# Each of the three nodes tests its idle disk with one write every 30 s.
 writes_nothing() {
-	local start before
+	local start before slot
 	start=$(disk_stat $write_requests 1 2 3) && launch 1 a && starts a && sleep 5 &&
-		before=$(disk_stat $write_requests 1 2 3) && holds "$before > $start" && sleep 120 &&
-		is "$before" disk_stat $write_requests 1 2 3 && runs a
+		before=$(disk_stat $write_requests 1 2 3) && holds "$before > $start" &&
+		slot=$(chosen 1) && sleep 120 && is "$slot" chosen 1 &&
+		is $((before + 3 * 4)) disk_stat $write_requests 1 2 3 && runs a
 }
 
 waiter_costs_two_slots_a_minute() {
