@@ -113,7 +113,7 @@ foreign_log() {
 ok "updates wait for the group in a bounded queue" queues_without_group
 ok "processes cannot propose" refuses 2 reserved px 1 propose kv x
 ok "nor can another module" refuses 1 'not permitted' at 1 insmod /paxos_tail.ko group=kv
-ok "that example reports a missing group" refuses 1 'No such device' at 1 insmod /paxos_tail.ko group=x
+ok "it reports a missing group" refuses 19 'No such device' at 1 insmod /paxos_tail.ko group=x
 ok "a node returns from behind the trim points, with its queue" returns_from_behind
 ok "updates keep their order under loss and through new leaders" keeps_order
 ok "a new host gets the table" joins
