@@ -46,7 +46,7 @@ add_tier packages updates 3000 "Under load, three hosts are upgraded from the De
 	0.4.0. A library update follows, and a kernel update with DKMS and a reboot."
 add_tier packages rpm 150 "rpmbuild and rpmlint accept the spec, and the RPMs install, are replaced
 	and are removed."
-add_tier packages newcomer 2400 "In a fresh Debian 13, make demo and make check pass in a clone. make
+add_tier packages newcomer 1900 "In a fresh Debian 13, make demo and make check pass in a clone. make
 	demo and make test pass for an ordinary user, without the git history."
 
 need history upgrades upgrades-old updates newcomer
