@@ -45,7 +45,7 @@ void ipc_explain_no_module(char problem[IPC_PROBLEM_MAX])
 	snprintf(index, sizeof(index), "/lib/modules/%s/modules.dep", kernel.release);
 	if (!file_contains(index, PAXOS_GENL_NAME ".ko"))
 		snprintf(problem, IPC_PROBLEM_MAX,
-			 "no paxos kernel module for %s: install its headers and paxos-dkms",
+			 "no paxos kernel module for %s: install its headers and paxos-dkms, or insmod your own build",
 			 kernel.release);
 	else
 		snprintf(problem, IPC_PROBLEM_MAX,
