@@ -116,3 +116,36 @@ CASE(restart_of_a_state_on_disk_does_so_too)
 {
 	reboot_on_large_journals(true);
 }
+
+/* The program on host a is stopped until its journal is full. */
+static void leave_backlog(void)
+{
+	group.capacity = 4 * MIB;
+	world.audit = 0;
+	start_all();
+	host_close(a);
+	while (group.log[node_of(a)->delivered].end < group.capacity)
+		expect(finish(host_submit(b, 100)), 0);
+}
+
+CASE(restart_with_a_backlog_does_not_save_in_every_round)
+{
+	leave_backlog();
+	start(a);
+	require(a->saves <= 12);
+	await(node_of(a)->trim > node_of(a)->delivered / 2);
+}
+
+static void apply_slowly(struct host *host)
+{
+	host->apply_us = 10 * MS;
+}
+
+CASE(restart_with_a_slow_program_still_frees_space)
+{
+	leave_backlog();
+	a->on_callback = apply_slowly;
+	expect(host_open(a), 0);
+	await(host_info(a).applied >= 1000);
+	require(node_of(a)->trim >= 500);
+}

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # A load that leaves the CPU no idle time causes no false alarm.  This part runs in real time.
-# Raw proposals outrun the programs, so the journal must be able to hold the backlog.
+# Raw proposals outrun the programs, so the journal must be able to hold the backlog.  It is
+# still small enough to be trimmed during the load.
 modprobe brd rd_nr=6 rd_size=81920
 . /library/servers.sh
 . ./serving.sh
@@ -21,6 +22,6 @@ occupy_cpu() {
 
 begin_group "a saturated CPU"
 check "three servers start" \
-	eval 'format_disks 3 --size 64M && start_cluster 3 && serve 1 2 3 && all_work'
+	eval 'format_disks 3 --size 32M && start_cluster 3 && serve 1 2 3 && all_work'
 check "no host is declared unable to serve" no_alarm "1 2 3" occupy_cpu
 begin_group "cleanup"

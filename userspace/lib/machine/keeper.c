@@ -23,6 +23,8 @@
 #define LOOK_US 1000000		/* between checks that the files still exist */
 #define PATIENCE_US 1800000000	/* for a recovering peer, however long the tail gets */
 #define QUIET_US 60000000	/* after which a peer's request begins a new transfer */
+#define BACKLOG_FACTOR 4	/* of the applied slots in the log: beyond it, a trim frees little */
+#define SMALL_TRIM_US 1000000	/* between such trims */
 
 bool keeper_extensible(const struct paxos *paxos)
 {
@@ -51,6 +53,7 @@ void keeper_answered(struct paxos *paxos, enum link_command command, int error, 
 	paxos->view.stale = true;
 	if (command == LINK_TRIM) {
 		keeper->trimmed = error ? 0 : slot;
+		keeper->small_trim_us = error ? 0 : now_us() + SMALL_TRIM_US;
 		space_trimmed(&keeper->space, error, paxos->replica.applied);
 		keeper->trim_us = error ? paxos->tick_us : 0;
 	} else {
@@ -60,13 +63,26 @@ void keeper_answered(struct paxos *paxos, enum link_command command, int error, 
 		machine_warn(paxos, "cannot claim the log: %s", why);
 }
 
+/*
+ * If the program lags, most of the log is not yet applied, and no trim brings the journal below its
+ * mark.  A save and a trim in every round would slow the program down further.
+ */
+static bool is_trim_premature(const struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	uint64_t applied = paxos->replica.applied;
+
+	return paxos->now_us < paxos->keeper.small_trim_us && applied >= status->first &&
+	       applied + (applied - status->first) * BACKLOG_FACTOR < status->delivered;
+}
+
 static uint64_t find_goal(const struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
 	const struct space *space = &paxos->keeper.space;
 	uint64_t saved = machine_saved(paxos);
 
-	if (status->first <= paxos->keeper.trimmed)
+	if (status->first <= paxos->keeper.trimmed || is_trim_premature(paxos))
 		return 0;
 	return space_goal(space, MACHINE_NAME, status, paxos->replica.applied, saved) ?:
 	       space_surplus(space, MACHINE_NAME, status, saved);

@@ -136,6 +136,7 @@ struct initial {
 
 struct keeper {
 	uint64_t trimmed;	/* the status shows this trim point only after another disk write */
+	uint64_t small_trim_us;	/* a trim that frees little waits until then */
 	struct space space;
 	bool missing;		/* the snapshot was deleted, so only memory has the state */
 	uint64_t look_us;	/* when to check that next */
