@@ -23,7 +23,7 @@
 #define LOOK_US 1000000		/* between checks that the files still exist */
 #define PATIENCE_US 1800000000	/* for a recovering peer, however long the tail gets */
 #define QUIET_US 60000000	/* after which a peer's request begins a new transfer */
-#define BACKLOG_FACTOR 4	/* of the applied slots in the log: beyond it, a trim frees little */
+#define BACKLOG_FACTOR 4	/* unapplied slots per applied one, if a trim frees little */
 #define SMALL_TRIM_US 1000000	/* between such trims */
 
 bool keeper_extensible(const struct paxos *paxos)
