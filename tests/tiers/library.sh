@@ -25,7 +25,7 @@ add_tier lab library-upgrade 220 "Programs and directories of 0.2.0, a rolling u
 	verified starts beside 0.4.0, and 80 submitters."
 add_tier lab library-saturation 40 "A load that saturates the CPU makes no host unable to serve."
 add_tier lab library-enroll 60 "create, join and a restore with a group of libpaxos programs."
-add_tier none library-sqlite-scale 1200 "Restarts and snapshot pauses of the SQLite example with 50
+add_tier none library-sqlite-scale 250 "Restarts and snapshot pauses of the SQLite example with 50
 	and 500 MB."
 add_tier none library-restart-loop 320 "The write rate of the SQLite example with 200 MB while a host
 	is in a restart loop."
