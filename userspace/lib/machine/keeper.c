@@ -64,8 +64,8 @@ void keeper_answered(struct paxos *paxos, enum link_command command, int error, 
 }
 
 /*
- * If the program lags, most of the log is not yet applied, and no trim brings the journal below its
- * mark.  A save and a trim in every round would slow the program down further.
+ * If the program lags, most of the log is not yet applied, and may keep the journal above its mark
+ * after a trim.  A save and a trim in every round would slow the program down further.
  */
 static bool is_trim_premature(const struct paxos *paxos)
 {
