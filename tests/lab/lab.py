@@ -44,7 +44,6 @@ COVERAGE = os.environ.get("PAXOS_LAB_COVERAGE")
 
 BOOT_TIMEOUT_S = 240
 RUN_TIMEOUT_S = 120
-KVM_PROBE_S = 20
 # Without five levels of page tables: identify_cpu() forgets for a moment that it has
 # them, and an interrupt just then (the host is busy) makes KASAN see wild addresses.
 # Without ERMS and FSRM: the kernel would copy and clear with `rep movsb`, which is
@@ -108,7 +107,7 @@ class Guest:
 
     # Life
 
-    def start(self, accel, qemu=()):
+    def start(self, qemu=()):
         """Power on, with these arguments of QEMU's besides; `wait` until it is up."""
         if self.alive():
             raise LabError(f"guest {self.number} is already running")
@@ -119,7 +118,7 @@ class Guest:
                 pipe.unlink(missing_ok=True)
                 os.mkfifo(pipe)
         (self.dir / "console").write_bytes(b"")
-        prefix, command = self._qemu(accel)
+        prefix, command = self._qemu()
         command += qemu
         with open(self.dir / "qemu.out", "wb") as output:
             # Not a new session: the scheduler's autogroups would then ignore the tiers' priorities.
@@ -234,14 +233,25 @@ class Guest:
 
     # Inside
 
-    def _qemu(self, accel):
+    def _accelerator(self):
+        """QEMU's arguments for the guest's CPU and clock. README.md describes PAXOS_LAB_ACCEL."""
+        chosen = os.environ.get("PAXOS_LAB_ACCEL")
+        if self.lab.settings["virtual_time"]:
+            # The guest sees the same times and random numbers in each run.
+            return ["-accel", "tcg", "-icount", "shift=0,sleep=off",
+                    "-rtc", "base=2026-01-01,clock=vm", "-seed", "1"]
+        if chosen == "fast":
+            return ["-accel", "tcg", "-icount", "shift=0,sleep=on"]
+        return ["-accel", chosen if chosen and self.system()["arch"] == "amd64" else "tcg"]
+
+    def _qemu(self):
         lab = self.lab
         prefix, netdev = lab.network.attach(self.number)
         system, append = self.system(), lab.settings["append"]
         emulator, console = MACHINES[system["arch"]]
         command = [
             *emulator, "-name", f"guest{self.number}",
-            "-accel", accel, "-smp", str(lab.settings["cpus"]),
+            *self._accelerator(), "-smp", str(lab.settings["cpus"]),
             "-m", str(lab.settings["memory_mb"]), "-nodefaults", "-no-user-config",
             "-display", "none", "-no-reboot",
             "-kernel", system["image"], "-initrd", system["initramfs"],
@@ -251,10 +261,6 @@ class Guest:
             f"virtio-net-pci,netdev=net0,romfile=,mac=52:54:00:77:00:{self.number:02x}",
             "-device", "virtio-serial-pci",
         ]
-        if lab.settings["virtual_time"]:
-            # All that a guest could see of the host's time, and of chance, is the same each time.
-            command += ["-icount", "shift=0,sleep=off", "-rtc", "base=2026-01-01,clock=vm",
-                        "-seed", "1"]
         command += lab.settings["qemu"]
         for port in ("in", "out", "err"):
             command += ["-chardev", f"pipe,id={port},path={self.dir}/{port}",
@@ -433,9 +439,7 @@ class Lab:
 
     def boot(self, *numbers, timeout_s=BOOT_TIMEOUT_S):
         for number in numbers:
-            system = self.guests[number].system()
-            emulated = self.settings["virtual_time"] or system["arch"] != "amd64"
-            self.guests[number].start("tcg" if emulated else accelerator(system["kernel"]))
+            self.guests[number].start()
         for number in numbers:
             self.guests[number].wait(timeout_s)
 
@@ -509,23 +513,3 @@ class Lab:
             guest.kill()
         self.network.remove()
         shutil.rmtree(self.dir, ignore_errors=True)
-
-
-def accelerator(kernel_dir):
-    """kvm if this kernel was seen to boot with it since the host booted, else tcg."""
-    chosen = os.environ.get("PAXOS_LAB_ACCEL")
-    if chosen:
-        return chosen
-    if not os.access("/dev/kvm", os.R_OK | os.W_OK):
-        return "tcg"
-    boot_id = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip()
-    known = CACHE / f"accel-{pathlib.Path(kernel_dir).name}"
-    if known.exists() and known.read_text().split()[0] == boot_id:
-        return known.read_text().split()[1]
-    accel = "tcg"
-    with Lab.create(kernel=kernel_dir) as lab, contextlib.suppress(LabError):
-        lab.guests[1].start("kvm")
-        lab.guests[1].wait(KVM_PROBE_S)
-        accel = "kvm"
-    known.write_text(f"{boot_id} {accel}\n")
-    return accel
