@@ -12,7 +12,7 @@ sizes() {
 	f=$(follower 3)
 	for n in $all; do
 		bytes "$n" >/tmp/value
-		px "$f" -t 30 propose kv --file /tmp/value >/dev/null || return
+		px "$f" -t 30 propose kv --file /tmp/value >/dev/null && px 1 -t 30 barrier kv || return
 		px 1 learn kv --raw | grep -cFf /tmp/value >/dev/null || { echo "$n bytes"; return 1; }
 	done
 	same_logs 3
@@ -33,6 +33,7 @@ many_lines() {
 lines_in_order() {
 	local i
 	for i in 1 2 3; do
+		px "$i" -t 60 barrier kv || return
 		px "$i" learn kv --raw | grep '^line ' | cmp - /tmp/lines || return
 	done
 }

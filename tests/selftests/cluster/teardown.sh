@@ -4,7 +4,8 @@
 
 ends_with_namespace() {
 	local i
-	format_disks 3 && start_cluster 3 || return
+	# The delay keeps a fast guest from finishing the proposals first.
+	format_disks 3 && start_cluster 3 && netem 3 delay 50ms || return
 	seq 2000 | px 1 propose kv --lines >/dev/null 2>&1 &
 	sleep 0.3
 	for i in 1 2 3; do

@@ -14,16 +14,20 @@ parallel() {
 	same_logs 3
 }
 
-killed_proposer() { # its requests die with its socket
-	local i pid
+has_pending() { [ "$(field "$1" pending)" -gt 0 ]; } # node
+
+# Its requests die with its socket.  The delay keeps a fast guest from finishing before the kill.
+killed_proposer() {
+	local i pid status=0
+	netem 3 delay 50ms || return
 	for i in $(per_size 2 "1 2 3"); do
-		lines_of "killed $i" 5000 |
+		lines_of "killed $i" 20000 |
 			nsenter --net="/run/netns/n$i" paxosctl propose kv --lines >/dev/null &
 		pid=$!
-		sleep 0.5
-		kill -9 $pid
+		comes_true 60 has_pending "$i" && kill -9 $pid || status=1
 		wait $pid 2>/dev/null
 	done
+	netem 3 off && [ $status = 0 ] || return
 	px 1 -t 60 propose kv "after the killing" && same_logs 3
 }
 
