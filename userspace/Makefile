@@ -91,8 +91,8 @@ tests/test_%: tests/test_%.o build/tool.a $(library)
 	$(link_test)
 
 # Code that parses untrusted input is tested with sanitizers.
-SANITIZE := -O1 -g1 -U_FORTIFY_SOURCE -fsanitize=address,undefined -fno-sanitize-recover=all \
-	-fno-omit-frame-pointer
+-include ../tests/kunit/user/sanitize.mk
+SANITIZE := -O1 -g1 -U_FORTIFY_SOURCE $(sanitizers)
 parsers := $(wildcard $(patsubst %,paxosctl/%.c,cli/* disk/super group/conf* group/setting \
 	inspect/* disk/salvage disk/survey disk/merge disk/rescue disk/rebuild))
 
@@ -105,7 +105,6 @@ build/tool.a build/sanitized.a:
 
 # The compiler's name, the flags and the relative path match tests/kunit, so ccache shares objects.
 # The paths in the .d file would be wrong here, so the plain object stands in for the headers.
--include ../tests/kunit/user/sanitize.mk
 build/san_core/%.o: $(CORE)/%.c build/core/%.o
 	@mkdir -p $(@D)
 	cd build && $(patsubst gcc,cc,$(CC)) $(sanitize) -MMD -MP -c -o $(@:build/%=%) ../$<

@@ -6,10 +6,10 @@ SECONDS ?= 20
 CORE ?= ../../kmod/core
 OUT := bin
 include ../../userspace/port/core.mk
+include ../kunit/user/sanitize.mk
 
 FLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
-	 -Wno-missing-field-initializers -fno-omit-frame-pointer \
-	 -fsanitize=address,undefined -fno-sanitize-recover=all
+	 -Wno-missing-field-initializers -Qunused-arguments $(sanitizers)
 FUZZED := $(FLAGS) -fsanitize=fuzzer-no-link
 
 TARGETS := message journal node path conf lock

@@ -10,9 +10,9 @@ OUT ?= build
 SEEDS ?= 1 60
 SECONDS ?= 20
 
+include ../kunit/user/sanitize.mk
 flags := -std=gnu11 -O1 -g1 -Wall -Wextra -Werror -Wno-unused-parameter \
-	-Wno-missing-field-initializers -Wno-sign-compare -U_FORTIFY_SOURCE -fno-omit-frame-pointer \
-	-fsanitize=address,undefined -fno-sanitize-recover=all
+	-Wno-missing-field-initializers -Wno-sign-compare -U_FORTIFY_SOURCE $(sanitizers)
 includes := -D_GNU_SOURCE -I../../include/uapi -I../../include -I$(LIB) -I$(LIB)/testing/model \
 	$(shell pkg-config --cflags libnl-genl-3.0 libxxhash)
 export UBSAN_OPTIONS := print_stacktrace=1
@@ -84,7 +84,7 @@ $(OUT)/gcc/%.o: %.c
 # Only the library's coverage guides the fuzzer.
 $(OUT)/clang/lib/%.o: $(LIB)/%.c
 	@mkdir -p $(@D)
-	$(CLANG) $(flags) $(includes) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
+	$(CLANG) $(flags) $(includes) -Qunused-arguments -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
 
 $(OUT)/clang/lib/testing/%.o: $(LIB)/testing/%.c
 	@mkdir -p $(@D)

@@ -47,5 +47,6 @@ done
 ok "the modules and the examples have no -Werror" \
 	lacks -Werror cat ../Kbuild ../Makefile examples/Makefile examples/module/{Makefile,Kbuild}
 ok "a kernel with CONFIG_WERROR does not impose it on the modules" survives_config_werror
+ok "sanitized programs have a fixed address" refuses 0 EXEC readelf -h tests/test_config
 ok "tests/check sets WERROR" grep -x 'export WERROR=1' ../tests/check
 finish
