@@ -62,7 +62,7 @@ paxos_lock-y := \
 ccflags-y := -I$(src)/include -I$(src)/include/uapi -DPAXOS_INLINE_BUFFERS
 
 # Override CONFIG_WERROR: a new warning must not leave a host without its module after a kernel
-# update.  tests/lab/build-module fails on any warning.
+# update.  .ci/run fails on any warning.
 ccflags-y += -Wno-error
 
 # Older kernels compile as C89.

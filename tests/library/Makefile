@@ -11,7 +11,7 @@ SEEDS ?= 1 60
 SECONDS ?= 20
 
 include ../kunit/user/sanitize.mk
-flags := -std=gnu11 -O1 -g1 -Wall -Wextra -Werror -Wno-unused-parameter \
+flags := -std=gnu11 -O1 -g1 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror) -Wno-unused-parameter \
 	-Wno-missing-field-initializers -Wno-sign-compare -U_FORTIFY_SOURCE $(sanitizers)
 includes := -D_GNU_SOURCE -I../../include/uapi -I../../include -I$(LIB) -I$(LIB)/testing/model \
 	$(shell pkg-config --cflags libnl-genl-3.0 libxxhash)

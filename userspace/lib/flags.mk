@@ -2,7 +2,7 @@
 #
 # The compiler and the flags that libpaxos, paxosctl and the Redis module share.
 #
-# WERROR=1 turns warnings into errors.  The tests set it.  It is off by default, because a new
+# WERROR=1 turns warnings into errors.  .ci/run sets it.  It is off by default, because a new
 # compiler or C library brings new warnings, and these must not break a user's build.
 
 # CC from the environment or the command line takes precedence.

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The compiler flags: only the tests' builds fail on a warning, and hardening is never lowered.
+# The compiler flags: only CI's builds fail on a warning, and hardening is never lowered.
 cd "$(dirname "$0")/.." || exit 1
 . ../tests/selftests/lib.sh
 set -o pipefail
@@ -48,5 +48,9 @@ ok "the modules and the examples have no -Werror" \
 	lacks -Werror cat ../Kbuild ../Makefile examples/Makefile examples/module/{Makefile,Kbuild}
 ok "a kernel with CONFIG_WERROR does not impose it on the modules" survives_config_werror
 ok "sanitized programs have a fixed address" refuses 0 EXEC readelf -h tests/test_config
-ok "tests/check sets WERROR" grep -x 'export WERROR=1' ../tests/check
+# shellcheck disable=SC2016 # sh expands this
+ok "the builds of make check have no -Werror" lacks -Werror sh -ec '
+	for directory in selftests library/guest "kunit user" kunit/disk sim; do
+		env -i PATH="$PATH" make -n -B -C ../tests/$directory
+	done'
 finish

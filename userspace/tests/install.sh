@@ -101,7 +101,7 @@ examples_build() { # prefix
 	local root=$work/staged$1
 	cp -r "$root/share/doc/paxos/examples" "$work/" &&
 		PKG_CONFIG_SYSROOT_DIR=$work/staged PKG_CONFIG_LIBDIR=$root/lib/pkgconfig \
-			make -s -C "$work/examples" CFLAGS="-Wall -Werror" &&
+			make -s -C "$work/examples" CFLAGS="-Wall ${WERROR:+-Werror}" &&
 		LD_LIBRARY_PATH=$root/lib refuses 1 "usage: counter" "$work/examples/counter"
 }
 

@@ -8,7 +8,7 @@ sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-f
 # that ccache compiles the core only once.  -g1 is enough for stack traces.
 CFLAGS_SANITIZED ?= -O1 -g1
 sanitize = $(CFLAGS_SANITIZED) -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
-	-Wno-missing-field-initializers -Werror $(sanitizers)
+	-Wno-missing-field-initializers $(if $(filter 1,$(WERROR)),-Werror) $(sanitizers)
 
 # Optimizing the test cases would take longer than running them.
 %_test.o: CFLAGS_SANITIZED := -O0 -g1
