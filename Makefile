@@ -141,6 +141,11 @@ list-sources:
 style:
 	tests/static/style
 
+demo check lab check-kernels check-packages kunit bench profile: check-host
+
+check-host:
+	@tests/lab/check-host
+
 demo:
 	tests/demo
 
@@ -184,5 +189,5 @@ clean:
 	done
 
 .PHONY: all help headers modules tools install uninstall dkms-source dkms-install dkms-remove \
-	dist deb deb-source rpm list-sources netlink kunit \
+	dist deb deb-source rpm list-sources netlink kunit check-host \
 	style demo test check lab check-kernels check-packages bench profile sim soak mutants fuzz clean

@@ -15,10 +15,6 @@ set -euo pipefail
 tools="build-essential pkg-config libnl-3-dev libnl-genl-3-dev libblkid-dev uuid-dev libjansson-dev
 	libncurses-dev libsodium-dev libxxhash-dev"
 
-# Ubuntu 22.04 has the sanitizers' libraries in a dependency of clang.
-sanitizers=libclang-rt-dev
-[ "$(os_release UBUNTU_CODENAME)" != jammy ] || sanitizers=
-
 declare -A packages=(
 	# the module and the tools; kernel.sh provides the kernel's headers
 	[build]="$tools kmod libelf-dev libdw-dev pahole"
@@ -35,7 +31,7 @@ declare -A packages=(
 
 	# CI and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[ci]="git ccache linux-source flex bison bc lz4 libssl-dev
-		 sparse clang $sanitizers llvm
+		 sparse clang libclang-rt-dev llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
 		 xfsprogs"
 
@@ -106,7 +102,7 @@ fi
 fmt -w 78 <<<"  ${missing[*]}"
 [ -z "$list_only" ] || exit 0
 [ "$(distribution)" != other ] ||
-	die "then run 'export PAXOS_LAB_INSTALL=no', and repeat your command"
+	die "only Debian's and Ubuntu's packages can be installed automatically"
 [ "$(id -u)" = 0 ] || die "installing them requires root; run: sudo $0 $*"
 
 echo "install.sh: installing them"

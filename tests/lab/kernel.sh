@@ -4,7 +4,7 @@
 # Download or build a guest kernel, and print its directory in the cache.
 #
 #	kernel.sh stock		the current kernel of the host's release: Debian's cloud kernel or
-#				Ubuntu's generic one; on other distributions, the running kernel
+#				Ubuntu's generic one
 #	kernel.sh stock-rt	Debian's current kernel with PREEMPT_RT
 #	kernel.sh stock-arm64	its cloud kernel for arm64, with the programs that its guests need
 #	kernel.sh stock-oldest	the oldest cloud kernel in the archive of the host's release
@@ -117,15 +117,6 @@ make_stock() { # final flavor [oldest]
 	[ $arch = amd64 ] || add_userland "$1" $arch
 }
 
-make_running() { # final release
-	local modules=/lib/modules/$2 image=/boot/vmlinuz-$2
-	[ ! -r "$modules/vmlinuz" ] || image=$modules/vmlinuz
-	[ -r "$image" ] || die "cannot read $image, the kernel that the guests would boot"
-	[ -e "$modules/build/.config" ] || die "$modules/build is missing; install the kernel's headers"
-	mkdir "$work/out"
-	write_env "$work/out" "$image" "$2" "$modules" "$modules/build"
-}
-
 stock() { cached "stock-$system-$1${2:+-$2}" make_stock "$@"; }
 
 # What tinyconfig plus our options gave must be what we asked for.
@@ -232,20 +223,14 @@ source_version() {
 	stat -Lc %s-%Y "$tarball"
 }
 
-[ "$(uname -m)" = x86_64 ] || die "the lab needs an x86-64 host, and this one is $(uname -m)"
-[[ $cache != *[[:space:]:,]* ]] ||
-	die "kbuild cannot work in '$cache'; set XDG_CACHE_HOME to a path without spaces, colons or commas"
+"$lab/check-host"
 
 # lab/coverage runs the usual tiers on the only kernel that has gcov.
 [[ -z ${PAXOS_LAB_COVERAGE-} || ! ${1-} =~ ^(stock|debug)$ ]] || set -- kcsan
 
 case "${1-}" in
 stock)
-	case $(distribution) in
-	debian) stock cloud-amd64 ;;
-	ubuntu) stock generic ;;
-	other) cached "running-$(uname -r)" make_running "$(uname -r)" ;;
-	esac ;;
+	if [ "$(distribution)" = ubuntu ]; then stock generic; else stock cloud-amd64; fi ;;
 stock-rt)
 	stock rt-amd64 ;;
 stock-arm64)
