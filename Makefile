@@ -34,6 +34,8 @@ KERNELDIR ?= $(firstword $(wildcard /lib/modules/$(shell uname -r)/build) \
 # As its modules and its headers say, which kernel.release does not in Debian's 6.1.
 RELEASE = $(shell sed -n 's/^\#define UTS_RELEASE "\(.*\)"/\1/p' \
 	$(KERNELDIR)/include/generated/utsrelease.h)
+# With CDPATH, cd prints the directory, which breaks $(cd ... && pwd) in scripts.
+unexport CDPATH
 DESTDIR ?=
 prefix ?= /usr/local
 OUT ?= build

@@ -32,11 +32,12 @@ distribution() {
 release_table=$(realpath "$(dirname "${BASH_SOURCE[0]}")")/releases
 release_commit() { awk -v version="$1" '$1 == version { print $2 }' "$release_table"; }
 
+# git refuses another user's repository, such as one that is mounted into a container.
 # Any other error of git must fail the test that needs the history.
 lacks_history() {
-	local oldest
+	local oldest absent='[Nn]ot a (git repo|valid obj)|dubious ownership'
 	oldest=$(release_commit 0.1.0-early)
-	[[ $(LC_ALL=C git cat-file -t "$oldest^{commit}" 2>&1) =~ [Nn]ot\ a\ (git\ repo|valid\ obj) ]]
+	[[ $(LC_ALL=C git cat-file -t "$oldest^{commit}" 2>&1) =~ $absent ]]
 }
 
 # skip_without history|root NAME: if that is missing, report the test as skipped and succeed.

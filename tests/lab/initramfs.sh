@@ -56,7 +56,9 @@ add_modules() {
 	depmod -b "$root" "$KERNEL_RELEASE"
 }
 
+# The guest's ordinary users need the files, whatever umask the tree was unpacked with.
 archive() { # output
+	chmod -R u+w,go=u,go-w "$root"
 	(cd "$root" && find . -mindepth 1 | LC_ALL=C sort |
 		cpio -o -H newc -R 0:0 --reproducible --quiet) >"$1"
 }

@@ -18,6 +18,8 @@ import sys
 from common import HERE, MAX_GUESTS, LabError, tool
 
 LOOPBACK = "127.0.0.1"
+# A guest binds its hub port's number on this address, so no other lab takes it while the guest is off.
+GUEST_LOOPBACK = "127.0.0.2"
 FRAME_MAX = 65536
 
 
@@ -81,6 +83,7 @@ class Bridge:
         tool("ip", "netns", "add", self.name)
         self._ip("link", "add", "br0", "type", "bridge", "mcast_snooping", "0")
         self._ip("link", "set", "br0", "up")
+        self.attach(1)      # a container may have bridges, but no /dev/net/tun
         self._nft("""
             table bridge lab {
                 set blocked { type ifname . ifname; }
@@ -107,9 +110,7 @@ class Hub:
     @classmethod
     def create(cls, directory):
         """Return what `of` needs to find it again."""
-        ports = free_ports(2 * MAX_GUESTS)
-        settings = {"kind": "hub", "faults": str(directory / "faults"),
-                    "ports": list(zip(ports[::2], ports[1::2]))}
+        settings = {"kind": "hub", "faults": str(directory / "faults"), "ports": free_ports(MAX_GUESTS)}
         hub = cls(settings)
         hub._save({"down": [], "blocked": []})
         with open(directory / "hub.out", "wb") as output:
@@ -126,9 +127,9 @@ class Hub:
             os.kill(self.settings["pid"], signal.SIGTERM)
 
     def attach(self, number):
-        hub_port, guest_port = self.settings["ports"][number - 1]
+        port = self.settings["ports"][number - 1]
         self.link(number, True)
-        return [], f"socket,id=net0,udp={LOOPBACK}:{hub_port},localaddr={LOOPBACK}:{guest_port}"
+        return [], f"socket,id=net0,udp={LOOPBACK}:{port},localaddr={GUEST_LOOPBACK}:{port}"
 
     def link(self, number, up):
         state = self._load()
@@ -142,9 +143,9 @@ class Hub:
     def serve(self):
         """The process: pass each frame to all other guests that may hear it."""
         sockets = {}
-        for number, (hub_port, _) in enumerate(self.settings["ports"], 1):
+        for number, port in enumerate(self.settings["ports"], 1):
             sockets[number] = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-            sockets[number].bind((LOOPBACK, hub_port))
+            sockets[number].bind((LOOPBACK, port))
         print("ready", flush=True)
         while True:
             ready, _, _ = select.select(sockets.values(), [], [])
@@ -154,11 +155,11 @@ class Hub:
                 if from_guest not in ready:
                     continue
                 frame = from_guest.recv(FRAME_MAX)
-                for other, (_, guest_port) in enumerate(self.settings["ports"], 1):
+                for other, port in enumerate(self.settings["ports"], 1):
                     if other != sender and not {sender, other} & dead and \
                             (sender, other) not in blocked:
                         with contextlib.suppress(ConnectionRefusedError):
-                            sockets[other].sendto(frame, (LOOPBACK, guest_port))
+                            sockets[other].sendto(frame, (GUEST_LOOPBACK, port))
 
     def _load(self):
         with open(self.faults, encoding="ascii") as file:

@@ -19,7 +19,7 @@ apt_for() { # architecture, get|cache, arguments...
 		END
 		apt_for "$1" get update >&2 || say "some package lists are missing; check /etc/apt"
 	fi
-	"apt-$2" -qq -c "$state/apt.conf" "${@:3}"
+	LC_ALL=C "apt-$2" -qq -c "$state/apt.conf" "${@:3}"
 }
 
 unpack_packages() { # architecture directory package...

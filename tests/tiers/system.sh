@@ -46,8 +46,8 @@ add_tier packages updates 3000 "Under load, three hosts are upgraded from the De
 	0.4.0. A library update follows, and a kernel update with DKMS and a reboot."
 add_tier packages rpm 150 "rpmbuild and rpmlint accept the spec, and the RPMs install, are replaced
 	and are removed."
-add_tier packages newcomer 1900 "In a fresh Debian 13, make demo and make check pass in a clone. make
-	demo and make test pass for an ordinary user, without the git history."
+add_tier packages newcomer 2300 "In a fresh Debian 13, make demo and make check pass in a clone. They
+	and make test pass for an ordinary user with umask 077, without the git history."
 
 need history upgrades upgrades-old updates newcomer
 need root bench-hosts boots procedures playbook debian updates rpm newcomer
@@ -123,4 +123,4 @@ tier_upgrades-old() {
 tier_debian() { tests/system/packages build bookworm trixie; }
 tier_rpm() { tests/system/packages rpm; }
 tier_updates() { tests/system/updates; }
-tier_newcomer() { tests/system/newcomer trixie "demo check" "demo test"; }
+tier_newcomer() { tests/system/newcomer trixie "demo check" "demo check test"; }
