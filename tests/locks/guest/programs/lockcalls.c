@@ -26,7 +26,7 @@
 
 #include "lockdev.h"
 
-#define PAGE		4096
+#define PAGE		getpagesize()
 #define FUZZ_CALLS	200	/* in one round */
 #define FUZZ_DEVICES	4
 
