@@ -92,7 +92,7 @@ static inline void paxos_bio_init(struct bio *bio, struct block_device *bdev, st
 #define paxos_udp4_sendmsg_has_bpf()	cgroup_bpf_enabled(BPF_CGROUP_UDP4_SENDMSG)
 #endif
 
-/* Does the kernel call the vmfork notifier when its VM is restored from a snapshot? */
+/* Can the kernel call the vmfork notifier after a restore?  That also needs a bound device. */
 #ifdef PAXOS_HAVE_VMFORK_NOTIFIER
 #define PAXOS_DETECTS_VM_RESTORE	IS_ENABLED(CONFIG_VMGENID)
 #else

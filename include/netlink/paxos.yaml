@@ -1423,7 +1423,7 @@ attribute-sets:
         type: u8
         doc: >-
           0 if this kernel cannot detect that its VM was restored from a
-          snapshot, else 1
+          snapshot; 1 if it can, provided that the driver vmgenid has a device
       -
         name: unclaimed
         type: nest

@@ -10,14 +10,10 @@ start_lone_group() {
 		"${add_lone_group[@]}" && paxosctl wait kv ready
 }
 
-# The notifier exists only with CONFIG_VMGENID.
+# This guest has no such device.  tests/system/hibernate has one that does.
 status_reports_vmgenid() {
-	local note="this kernel cannot detect a restored VM snapshot"
-	if grep -qw register_random_vmfork_notifier /proc/kallsyms; then
-		lacks "$note" paxosctl status kv && paxosctl -j status kv | grep '"vmgenid":true'
-	else
-		paxosctl status kv | grep "$note" && paxosctl -j status kv | grep '"vmgenid":false'
-	fi
+	paxosctl status kv | grep "this kernel cannot detect a restored VM snapshot" &&
+		paxosctl -j status kv | grep '"vmgenid":false'
 }
 
 locks_follow_cgroup_kill() {
@@ -35,7 +31,7 @@ locks_follow_cgroup_kill() {
 }
 
 ok "a group of one node starts" start_lone_group
-ok "status says whether the kernel can detect a restored VM" status_reports_vmgenid
+ok "status says that a restored VM is not detected without the device" status_reports_vmgenid
 ok "locks are built if the kernel has cgroup.kill; otherwise paxosctl says why not" \
 	locks_follow_cgroup_kill
 ok "the group stops" paxosctl group del kv

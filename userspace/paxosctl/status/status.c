@@ -28,6 +28,17 @@
 #include "verdict.h"
 #include "why.h"
 
+/* The module knows only the kernel's configuration.  The driver or its device can be absent. */
+static bool detects_vm_restore(const struct ipc_status *status)
+{
+	glob_t devices;
+
+	if (!status->vmgenid || glob("/sys/bus/*/drivers/vmgenid/*/driver", 0, NULL, &devices))
+		return false;
+	globfree(&devices);
+	return true;
+}
+
 static const char *crypto(const struct ipc_status *status)
 {
 	return status->keys.key ? "xchacha20-poly1305" : "none";
@@ -199,8 +210,8 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "gid", status->shared ? json_integer(status->gid) : json_null());
 	put_fields(json, status, FIELD(gid_snapshots), FIELD(locks));
 	json_object_set_new(json, "kernel", json_pack("s?", text_kernel(status->kernel)));
-	json_object_set_new(json, "vmgenid",
-			    status->vmgenid_known ? json_boolean(status->vmgenid) : json_null());
+	json_object_set_new(json, "vmgenid", !status->vmgenid_known ? json_null() :
+			    json_boolean(detects_vm_restore(status)));
 	json_object_set_new(json, "disk",
 			    json_pack("{s:o,s:I,s:I,s:i,s:o,s:o}",
 				      "device", json_text(status->device),
@@ -356,7 +367,7 @@ static void print_header(const struct ipc_status *status)
 		       color_on(COLOR_WARN), status->damaged, color_off(COLOR_WARN));
 	print_log(status);
 	keys_print(status);
-	if (status->vmgenid_known && !status->vmgenid)
+	if (status->vmgenid_known && !detects_vm_restore(status))
 		puts("note: this kernel cannot detect a restored VM snapshot");
 	print_replay(&status->replay);
 	why_print(status);
