@@ -52,7 +52,7 @@ add_tier packages newcomer 2300 "In a fresh Debian 13, make demo and make check 
 need history upgrades upgrades-old updates newcomer
 need root bench-hosts boots procedures playbook debian updates rpm newcomer
 
-tier_docs() { with_module stock tests/acceptance/docs/run; }
+tier_docs() { with_module stock tests/acceptance/docs/run && tests/acceptance/docs/insmod; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
 tier_interfaces() { with_module stock tests/acceptance/interfaces/run; }
 tier_speed() { with_module stock tests/bench/run quick; }
