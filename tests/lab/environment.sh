@@ -3,9 +3,9 @@
 #
 # Make the demo and the tests independent of their user's settings.  The entry points source this.
 
-# Some tests run their files as another user, who cannot enter a private TMPDIR either.
+# Root runs some tests as another user, who must be able to read their files.
 umask 022
-unset TMPDIR
+[[ $UID != 0 || -k ${TMPDIR-} ]] || unset TMPDIR
 
 # The tests parse the output of programs, and compare the screens of paxosctl.
 export LC_ALL=C.UTF-8 TZ=UTC
