@@ -27,6 +27,7 @@
 #define TRAINS_PER_VALUE 4u	/* the largest value is about as long as this many trains */
 #define THIN_US		5000u	/* spread of a train at about 14 Mbit/s */
 #define LOSSY_PERCENT	18u	/* of round trips; a lossy link recovers at half of this */
+#define LOSSY_ROUNDS	3u	/* with a loss; a restart or a pause of the peer spoils one round */
 #define LOSS_US		256000u	/* cost of a link that loses everything, */
 #define LOSS_RTTS	16u	/* plus this many round trips */
 #define SILENT_US	0xffffffu	/* round-trip time of a round without a reply */
@@ -68,13 +69,22 @@ static u64 queue_us(const struct paxos_replica *r)
 	return paxos_election_us(r) / 4;
 }
 
+static bool is_lossy(const struct paxos_link_survey *link)
+{
+	u32 rounds = 0, i;
+
+	if (link->result.fault == PAXOS_LINK_LOSS)
+		return link->lost_percent >= LOSSY_PERCENT / 2;
+	for (i = 0; i < PAXOS_SURVEY_ROUNDS; i++)
+		rounds += !!link->history.lost[i];
+	return link->lost_percent >= LOSSY_PERCENT && rounds >= LOSSY_ROUNDS;
+}
+
 static u8 classify(const struct paxos_replica *r, const struct paxos_link_survey *link)
 {
-	bool was_lossy = link->result.fault == PAXOS_LINK_LOSS;
-
 	if (link->rtt_us == SILENT_US)
 		return PAXOS_LINK_SIZE_LIMIT;
-	if (link->lost_percent >= (was_lossy ? LOSSY_PERCENT / 2 : LOSSY_PERCENT))
+	if (is_lossy(link))
 		return PAXOS_LINK_LOSS;
 	if (link->spread_us > THIN_US)
 		return PAXOS_LINK_BANDWIDTH;
@@ -272,14 +282,18 @@ static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_
 	return !link->rounds || r->now_us - link->round.sent_us >= pause_us;
 }
 
-static void advance_link(struct paxos_replica *r, struct paxos_link_survey *link)
+static void advance_link(struct paxos_replica *r, struct paxos_peer *peer)
 {
+	struct paxos_link_survey *link = &peer->link;
 	struct paxos_survey *s = &r->survey;
 
 	if (link->round.number && round_is_over(r, &link->round)) {
 		end_round(r, link);
 		s->spread_us = link->spread_us;
 	}
+	/* After this node's start, the peer drops trains until it has the new session. */
+	if (peer->summary.one_way)
+		return;
 	/* The peers may share one thin link, whose queue cannot take all their trains at once. */
 	if (link->round.number || !round_is_due(r, link) ||
 	    r->now_us - s->began_us < 2ull * s->spread_us)
@@ -398,7 +412,7 @@ void paxos_survey_tick(struct paxos_replica *r)
 		wanted |= is_surveyed(r, i) && r->peer[i].summary.wants_survey;
 	for (i = 0; i < r->members; i++) {
 		if (wanted && is_surveyed(r, i))
-			advance_link(r, &r->peer[i].link);
+			advance_link(r, &r->peer[i]);
 		else
 			r->peer[i].link = (struct paxos_link_survey) {};
 	}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The link survey: what counts as loss.  A surveys its link to C. */
+#include "../fixture.h"
+
+#define TRAIN	8u
+
+static struct paxos_link_survey *link_to_c(struct lab *lab)
+{
+	return &lab->node[A].replica->peer[C].link;
+}
+
+static struct lab *surveying(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, 7);
+
+	lab_elect(lab, A);
+	lab_live(lab, 1000);
+	lab->node[A].replica->survey.wanted_until_us = ~0ull;
+	return lab;
+}
+
+/* Run A alone for a moment.  Its peers stay in contact. */
+static void tick(struct lab *lab)
+{
+	u8 i;
+
+	for (i = B; i <= C; i++) {
+		lab->node[A].replica->peer[i].heard_us = lab->now_us;
+		lab_drop(lab, A, i, 0);
+	}
+	lab_tick(lab, A, 50);
+}
+
+static void reply(struct lab *lab, u64 number, u32 index, u32 end)
+{
+	struct paxos_message ack = { .type = PAXOS_SURVEY_ACK, .number = number };
+
+	for (ack.index = index; ack.index < end; ack.index++)
+		lab_say(lab, C, A, &ack, NULL, 0);
+}
+
+/* Complete a round with @timely replies and then @late ones.  Returns the link's fault. */
+static int run_round(struct lab *lab, u32 timely, u32 late)
+{
+	struct paxos_link_survey *link = link_to_c(lab);
+	u32 rounds = link->rounds, i;
+	u64 number;
+
+	for (i = 0; i < 100 && !link->round.number; i++)
+		tick(lab);
+	number = link->round.number;
+	reply(lab, number, 0, timely);
+	for (i = 0; i < 100 && link->rounds == rounds; i++)
+		tick(lab);
+	KUNIT_ASSERT_EQ(lab->test, link->rounds, rounds + 1);
+	reply(lab, number, timely, timely + late);
+	return link->result.fault;
+}
+
+static void steady_loss_is_a_fault(struct kunit *test)
+{
+	struct lab *lab = surveying(test);
+	int i;
+
+	for (i = 0; i < 3; i++)
+		run_round(lab, TRAIN - 2, 0);
+	KUNIT_EXPECT_EQ(test, run_round(lab, TRAIN - 2, 0), PAXOS_LINK_LOSS);
+}
+
+/* A fast restart loses one train, and a pause of the peer then delays most of another. */
+static void a_restart_and_a_pause_are_not_a_fault(struct kunit *test)
+{
+	struct lab *lab = surveying(test);
+	int i;
+
+	KUNIT_EXPECT_EQ(test, run_round(lab, 0, 0), 0);
+	KUNIT_EXPECT_EQ(test, run_round(lab, 1, TRAIN - 1), 0);
+	for (i = 0; i < PAXOS_SURVEY_ROUNDS; i++)
+		KUNIT_EXPECT_EQ(test, run_round(lab, TRAIN, 0), 0);
+}
+
+static void a_started_node_sends_no_train_before_the_peer_has_its_session(struct kunit *test)
+{
+	struct lab *lab = surveying(test);
+
+	lab->node[C].replica->survey.wanted_until_us = ~0ull;
+	lab_power_cut(lab, A);
+	lab_live(lab, 3000);
+	lab_restart(lab, A);
+	lab_tick(lab, A, 10);
+	KUNIT_ASSERT_TRUE(test, lab_deliver(lab, A, C, PAXOS_HELLO));
+	lab_write(lab, C);
+	KUNIT_ASSERT_TRUE(test, lab_deliver(lab, C, A, PAXOS_HELLO));
+	lab_tick(lab, A, 10);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, A, C, PAXOS_SURVEY), 0u);
+	lab_live(lab, 2000);
+	KUNIT_EXPECT_GT(test, link_to_c(lab)->rounds, 0u);
+}
+
+static struct kunit_case cases[] = {
+	KUNIT_CASE(steady_loss_is_a_fault),
+	KUNIT_CASE(a_restart_and_a_pause_are_not_a_fault),
+	KUNIT_CASE(a_started_node_sends_no_train_before_the_peer_has_its_session),
+	{}
+};
+
+LAB_SUITE(survey, cases);
