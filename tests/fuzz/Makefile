@@ -9,7 +9,7 @@ include ../../userspace/port/core.mk
 include ../kunit/user/sanitize.mk
 
 FLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
-	 -Wno-missing-field-initializers -Qunused-arguments $(sanitizers)
+	 -Wno-missing-field-initializers $(sanitizers)
 FUZZED := $(FLAGS) -fsanitize=fuzzer-no-link
 
 TARGETS := message journal node path conf lock

@@ -84,7 +84,7 @@ $(OUT)/gcc/%.o: %.c
 # Only the library's coverage guides the fuzzer.
 $(OUT)/clang/lib/%.o: $(LIB)/%.c
 	@mkdir -p $(@D)
-	$(CLANG) $(flags) $(includes) -Qunused-arguments -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
+	$(CLANG) $(flags) $(includes) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
 
 $(OUT)/clang/lib/testing/%.o: $(LIB)/testing/%.c
 	@mkdir -p $(@D)
