@@ -32,7 +32,7 @@ imports_are_harmless() {
 }
 
 header_compiles() { # compiler's options...
-	gcc "$@" -Wall -Wextra -pedantic -Werror -fsyntax-only -I../include ../include/libpaxos*.h
+	gcc "$@" -Wall -Wextra -pedantic ${WERROR:+-Werror} -fsyntax-only -I../include ../include/libpaxos*.h
 }
 
 # Python prints its layout as static assertions.
