@@ -5,12 +5,41 @@
  * Whoever has learned all through the slot has seen every value that was answered
  * before the command was given.
  */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/queued.h"
+#include "barrier.h"
+
+#define POLL_US 2000
+
+int barrier_catch_up(struct ipc *ipc, const char *group, struct ipc_status *status)
+{
+	char reason[STATUS_REASON_MAX];
+	struct ipc_result result;
+	struct queued queued;
+	int code, error;
+
+	queued_start(&queued, ipc, group, PAXOS_TIMEOUT_DEFAULT_MS);
+	code = queued_end(&queued, ipc_barrier(ipc, group, queued.timeout_ms), &result);
+	if (code)
+		return code;
+	for (; !(error = ipc_status(ipc, group, status)); usleep(POLL_US)) {
+		if (status->delivered >= result.slot)
+			return EXIT_DONE;
+		if (!queued_is_over(&queued))
+			continue;
+		status_reason(ipc, group, ETIMEDOUT, reason);
+		return fail(EXIT_UNHEALTHY,
+			    "this node has learned only %" PRIu64 " of %" PRIu64 " slots%s: retry, or use another node",
+			    status->delivered, result.slot, reason);
+	}
+	return ipc_fail(ipc, error);
+}
 
 static int barrier_run(const struct args *args)
 {
