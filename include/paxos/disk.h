@@ -49,7 +49,7 @@
  * which records a journal may hold.  Before a journal refers to format N, the superblock version
  * is raised to N, so that a module without that format refuses the disk.
  */
-#define PAXOS_LOG_FORMAT	4u
+#define PAXOS_LOG_FORMAT	5u
 
 #define PAXOS_SUPER_COPIES	4u
 #define PAXOS_RING_OFFSET	8192u		/* bytes from the start of the device */
@@ -217,7 +217,7 @@ struct paxos_record_tag {
 	__le16 type;			/* enum paxos_record_type */
 	__le16 origin;			/* entry: the node where it was proposed */
 	__u8 entry;			/* enum paxos_entry_type; 0: no entry */
-	__u8 client;			/* 1: @incarnation is a client's id */
+	__u8 flags;			/* entry: PAXOS_ENTRY_CLIENT, PAXOS_ENTRY_ORDERED */
 	__u8 reserved[6];
 };
 
@@ -265,10 +265,15 @@ struct paxos_batch_header {
  */
 #define PAXOS_ENTRY_FORMAT	4
 
+/* The flags of an entry. */
+#define PAXOS_ENTRY_CLIENT	0x1	/* @incarnation is a client's id */
+#define PAXOS_ENTRY_ORDERED	0x2	/* since format 5: delivered only after its predecessors */
+#define PAXOS_ENTRY_FLAGS	(PAXOS_ENTRY_CLIENT | PAXOS_ENTRY_ORDERED)
+
 /* The wire header of an entry, which is a value together with its proposal id. */
 struct paxos_entry_hdr {
 	__u8 type;			/* enum paxos_entry_type */
-	__u8 client;			/* 1: @incarnation is a client's id */
+	__u8 flags;			/* PAXOS_ENTRY_CLIENT, PAXOS_ENTRY_ORDERED */
 	__le16 origin;			/* the node where the entry was proposed */
 	__le32 length;			/* size of the value that follows, bytes */
 	__le64 incarnation;		/* the origin's incarnation, or a client id */

@@ -77,8 +77,8 @@ enum paxos_outcome {
 	PAXOS_OUTCOME_UNKNOWN,		/* it may have taken effect, or may yet (rule 11) */
 	PAXOS_OUTCOME_WITHDRAWN,	/* it has not taken effect, and never will */
 	PAXOS_OUTCOME_FULL,		/* this attempt was not sent, for lack of journal space */
-	PAXOS_OUTCOME_STALE,		/* a client's proposal is too old: PAXOS_WHY_SUPERSEDED */
-	PAXOS_OUTCOME_REFUSED,		/* the command is not possible now; @why has the reason */
+	PAXOS_OUTCOME_STALE,		/* a client's proposal is not retried; see @why */
+	PAXOS_OUTCOME_REFUSED,		/* the request is not possible now; @why has the reason */
 };
 
 /*
@@ -110,6 +110,18 @@ enum paxos_why {
 	PAXOS_WHY_OLDER,		/* a node's module is too old for the request */
 	PAXOS_WHY_NOT_JOINING,		/* the node to be added was formatted without --join */
 	PAXOS_WHY_NEVER_LEADS,		/* the named node is configured not to lead */
+	PAXOS_WHY_NOT_FINALIZED,	/* the log's format has no ordered entries */
+	PAXOS_WHY_GAP,			/* the producer's previous proposal was not issued */
+	PAXOS_WHY_EARLY,		/* the client's previous proposal was not delivered */
+	PAXOS_WHY_DELIVERED,		/* the client's stream is delivered through sequence @slot */
+};
+
+/*
+ * A caller that submits ordered proposals without a client id, all through this node.  The caller
+ * zeroes this, and keeps it until those proposals are answered.
+ */
+struct paxos_producer {
+	u64 issued;			/* sequence number of its newest issued proposal */
 };
 
 /* Effect: a request has completed. */
@@ -355,12 +367,15 @@ struct paxos_event {
 				 * @client and @sequence, so that the value is delivered only
 				 * once (rule 8).  If the caller had to queue the proposal,
 				 * @epoch is paxos_clients_stamp() from the start of that wait.
+				 * An @ordered proposal has @sequence, and @client or @producer.
 				 */
 				struct {
 					struct paxos_value value;
 					u64 client;	/* client id; 0: none */
 					u64 sequence;	/* per client, from 1 */
 					u64 epoch;	/* 0: it has not waited */
+					struct paxos_producer *producer;
+					bool ordered;
 				};
 				struct paxos_change change;
 				const struct paxos_table *table;

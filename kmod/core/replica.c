@@ -473,7 +473,9 @@ static bool on_propose(struct paxos_replica *r, const struct paxos_event *event,
 		.client = event->client,
 		.sequence = event->sequence,
 		.epoch = event->epoch,
+		.producer = event->producer,
 		.type = PAXOS_ENTRY_VALUE,
+		.ordered = event->ordered,
 	};
 
 	return paxos_pending_add(r, &waiting, fx);

@@ -190,7 +190,20 @@ struct paxos_waiting {
 	u64 cookie;			/* identifies the request */
 	u64 client, sequence;		/* the client's own id for it; 0: it has none */
 	u64 epoch;			/* when it was last found undelivered (format/clients.c) */
+	struct paxos_producer *producer;	/* of an ordered proposal without @client */
 	u8 type;			/* PAXOS_ENTRY_VALUE, or CONFIG from membership.c */
+	bool ordered;
+};
+
+/* The outstanding ordered proposals, oldest first (order.c). */
+struct paxos_order {
+	u16 first, last;
+	u16 early;			/* how many of them have been early */
+};
+
+struct paxos_order_link {
+	u16 previous, next;
+	u8 early;			/* how often the proposal was chosen too early */
 };
 
 /* A local proposal that has been issued: given an id, and forwarded or proposed. */
@@ -200,6 +213,7 @@ struct paxos_outstanding {
 	u64 epoch;			/* as in struct paxos_waiting */
 	u64 sent_us;			/* the latest attempt; 0: none since the leader changed */
 	u8 resent;			/* repetitions since then; at most PAXOS_DOUBLINGS_MAX */
+	struct paxos_order_link order;
 };
 
 /* This node's own proposals, from submission until they are answered. */
@@ -211,6 +225,7 @@ struct paxos_pending {
 	struct paxos_outstanding outstanding[PAXOS_DEDUP_WINDOW];
 	/* Proposals with a client id, in any order. */
 	struct paxos_outstanding client[PAXOS_CLIENTS_OUTSTANDING];
+	struct paxos_order order;
 	u32 clients_end;		/* the elements of @client from this one on are free */
 	u32 unanswered;			/* elements in use in those two arrays */
 	u64 unanswered_bytes;		/* the total length of their values */
@@ -316,6 +331,15 @@ bool paxos_propose_has_next(const struct paxos_replica *r);
 void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool hold);
 void paxos_propose_stop(struct paxos_replica *r);
 
+/* order.c */
+struct paxos_outstanding *paxos_order_next(struct paxos_replica *r,
+					   const struct paxos_outstanding *o);
+void paxos_order_add(struct paxos_replica *r, struct paxos_outstanding *o);
+void paxos_order_remove(struct paxos_replica *r, struct paxos_outstanding *o);
+bool paxos_order_holds(const struct paxos_replica *r);
+u8 paxos_order_refusal(const struct paxos_replica *r, const struct paxos_waiting *w);
+bool paxos_order_early(struct paxos_replica *r, struct paxos_outstanding *o);
+
 /* noop.c */
 u8 paxos_founders_log_format(const struct paxos_replica *r);
 bool paxos_noop_raises_format(const struct paxos_replica *r);
@@ -352,7 +376,7 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 		       struct paxos_effects *fx);
 void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
 u8 paxos_pending_next(const struct paxos_replica *r);
-struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r);
+struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r, struct paxos_effects *fx);
 bool paxos_pending_any(const struct paxos_replica *r);
 void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 			     u64 first, struct paxos_effects *fx);

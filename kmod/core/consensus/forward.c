@@ -10,7 +10,10 @@
  */
 #include "../state/state.h"
 
-/* Is the proposal @id already in this leader's queue, or in an undelivered slot? */
+/*
+ * Is the proposal @id already in this leader's queue, or in an undelivered slot?  An ordered entry
+ * in a chosen slot does not count, because its origin may have seen that it is early.
+ */
 bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal_id *id)
 {
 	struct paxos_slot *at;
@@ -19,7 +22,8 @@ bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal
 
 	for (slot = r->delivered + 1; slot < paxos_open_end(r); slot++) {
 		at = paxos_slot_at(r, slot);
-		if (at && at->entry.type != PAXOS_ENTRY_NOOP && paxos_id_equal(&at->entry.id, id))
+		if (at && at->entry.type != PAXOS_ENTRY_NOOP && paxos_id_equal(&at->entry.id, id) &&
+		    !(at->chosen && at->entry.ordered))
 			return true;
 	}
 	for (i = r->proposer.queue_head; i != r->proposer.queue_tail; i++)

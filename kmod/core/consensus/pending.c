@@ -9,7 +9,8 @@
  * does not cover retries or duplicates of a command.
  *
  * A proposal with a client id differs, because the client may also submit it through other nodes.
- * It is retried only while its request waits, and is never reported as withdrawn.
+ * It is retried only while its request waits, and is never reported as withdrawn.  order.c has
+ * the additional rules for ordered proposals.
  *
  * This file owns @r->pending.  Steps add and cancel proposals, and the flush forwards, retries and
  * answers them.  A leader's proposals are issued from propose.c.
@@ -18,14 +19,7 @@
 
 #define BASIC_CLIENTS	64u	/* client proposals in flight in mode basic */
 
-/* outstanding_at() indexes the proposals without a client id first, then those with one. */
 #define OUTSTANDING_MAX	(PAXOS_DEDUP_WINDOW + PAXOS_CLIENTS_OUTSTANDING)
-
-static struct paxos_outstanding *outstanding_at(struct paxos_replica *r, u32 i)
-{
-	return i < PAXOS_DEDUP_WINDOW ? &r->pending.outstanding[i] :
-					&r->pending.client[i - PAXOS_DEDUP_WINDOW];
-}
 
 static void answer_outcome(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome)
 {
@@ -45,19 +39,28 @@ static void answer_unsent(struct paxos_effects *fx, const struct paxos_waiting *
 
 /*
  * Answer a proposal that needs no further attempt.  A client's proposal was delivered in slot
- * @first, or is stale if @first is 0.  For any other proposal, the table does not show whether it
- * was delivered or superseded, so the outcome is unknown (rule 11).
+ * @first.  If @first is 0, it is stale, unless it is ordered and a later one was delivered.  For any
+ * other proposal, the table does not show whether it was delivered or superseded, so the outcome is
+ * unknown (rule 11).
  */
-static void answer_delivered(struct paxos_effects *fx, u64 cookie, bool client, u64 first)
+static void answer_delivered(const struct paxos_replica *r, struct paxos_effects *fx, u64 cookie,
+			     const struct paxos_entry *entry, u64 first)
 {
-	struct paxos_answer a = { .outcome = PAXOS_OUTCOME_UNKNOWN };
+	struct paxos_answer a = { .outcome = PAXOS_OUTCOME_STALE, .why = PAXOS_WHY_SUPERSEDED };
+	u64 newest;
 
-	if (client)
-		a = (struct paxos_answer) {
-			.outcome = first ? PAXOS_OUTCOME_CHOSEN : PAXOS_OUTCOME_STALE,
-			.why = first ? PAXOS_WHY_NONE : PAXOS_WHY_SUPERSEDED,
-			.slot = first,
-		};
+	if (!entry->id.client) {
+		a = (struct paxos_answer) { .outcome = PAXOS_OUTCOME_UNKNOWN };
+	} else if (first) {
+		a = (struct paxos_answer) { .outcome = PAXOS_OUTCOME_CHOSEN, .slot = first };
+	} else if (entry->ordered) {
+		newest = paxos_client_newest(&r->table, entry->id.incarnation);
+		if (newest >= PAXOS_CLIENT_WINDOW &&
+		    entry->id.sequence <= newest - PAXOS_CLIENT_WINDOW) {
+			a.why = PAXOS_WHY_DELIVERED;
+			a.slot = newest;
+		}
+	}
 	paxos_answer(fx, cookie, &a);
 }
 
@@ -77,13 +80,22 @@ static bool fails_for_space(const struct paxos_replica *r, const struct paxos_ef
 	return paxos_refuses_values(r, fx) && !fx->journal_trimming;
 }
 
-static bool delivered_already(struct paxos_replica *r, const struct paxos_waiting *w, u64 *first)
+/* Answer the client's proposal @w and return true if it was delivered, or never can be. */
+static bool answer_if_settled(struct paxos_replica *r, const struct paxos_waiting *w,
+			      struct paxos_effects *fx)
 {
-	struct paxos_proposal_id id = {
-		.client = true, .incarnation = w->client, .sequence = w->sequence,
+	struct paxos_entry entry = {
+		.id = { .client = true, .incarnation = w->client, .sequence = w->sequence },
+		.ordered = w->ordered,
 	};
+	u64 first = 0;
 
-	return w->client && paxos_table_delivered(&r->table, &id, first);
+	/* A client's sequence number must be from 1 to PAXOS_SLOT_LIMIT. */
+	if (w->sequence - 1 < PAXOS_SLOT_LIMIT &&
+	    !paxos_table_delivered(&r->table, &entry.id, &first))
+		return false;
+	answer_delivered(r, fx, w->cookie, &entry, first);
+	return true;
 }
 
 /*
@@ -94,21 +106,14 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 		       struct paxos_effects *fx)
 {
 	struct paxos_waiting *w = &r->pending.waiting[r->pending.waiting_tail % PAXOS_WAITING_MAX];
-	u64 cookie = waiting->cookie, first;
+	u64 cookie = waiting->cookie;
 
 	if (!paxos_pending_allowed(r)) {
 		answer_unsent(fx, waiting, PAXOS_OUTCOME_WITHDRAWN);
 		return true;
 	}
-	/* A client's sequence number must be from 1 to PAXOS_SLOT_LIMIT. */
-	if (waiting->client && waiting->sequence - 1 >= PAXOS_SLOT_LIMIT) {
-		answer_delivered(fx, cookie, true, 0);
+	if (waiting->client && answer_if_settled(r, waiting, fx))
 		return true;
-	}
-	if (delivered_already(r, waiting, &first)) {
-		answer_delivered(fx, cookie, true, first);
-		return true;
-	}
 	if (fails_for_space(r, fx) && waiting->type == PAXOS_ENTRY_VALUE) {
 		answer_outcome(fx, cookie, PAXOS_OUTCOME_FULL);
 		return true;
@@ -144,6 +149,8 @@ static void release_outstanding(struct paxos_replica *r, struct paxos_outstandin
 {
 	r->pending.unanswered--;
 	r->pending.unanswered_bytes -= o->entry.value.length;
+	if (o->entry.ordered)
+		paxos_order_remove(r, o);
 	paxos_entry_clear(&o->entry);
 	o->cookie = 0;
 	while (r->pending.clients_end && !r->pending.client[r->pending.clients_end - 1].entry.type)
@@ -169,7 +176,7 @@ void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effe
 		}
 	}
 	for (i = 0; i < OUTSTANDING_MAX; i++) {
-		struct paxos_outstanding *o = outstanding_at(r, i);
+		struct paxos_outstanding *o = paxos_outstanding_at(r, i);
 
 		if (o->entry.type && o->cookie == cookie) {
 			answer_outcome(fx, cookie, PAXOS_OUTCOME_UNKNOWN);
@@ -210,17 +217,40 @@ u8 paxos_pending_next(const struct paxos_replica *r)
 	       r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX].type;
 }
 
+/* Refuse the oldest waiting proposals that cannot be ordered.  Returns the next one to issue. */
+static struct paxos_waiting *next_to_issue(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	struct paxos_answer refused = { .outcome = PAXOS_OUTCOME_REFUSED };
+	struct paxos_waiting *w;
+
+	for (; r->pending.waiting_head != r->pending.waiting_tail; r->pending.waiting_head++) {
+		w = &r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX];
+		if (!w->ordered)
+			return w;
+		if (paxos_order_holds(r))
+			break;
+		refused.why = paxos_order_refusal(r, w);
+		if (!refused.why)
+			return w;
+		if (fx->answers == PAXOS_ANSWERS_MAX)
+			break;
+		paxos_answer(fx, w->cookie, &refused);
+		drop_waiting(w);
+	}
+	return NULL;
+}
+
 /*
  * Issue the oldest waiting proposal: give it its id and make it outstanding.  Returns NULL if none
- * is waiting, or if no element is free for it.  A sequence number can therefore be used only after
+ * is ready, or if no element is free for it.  A sequence number can therefore be used only after
  * the one that is PAXOS_DEDUP_WINDOW lower has been delivered (rule 8).
  */
-struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
+struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	struct paxos_waiting *w = &r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX];
+	struct paxos_waiting *w = next_to_issue(r, fx);
 	struct paxos_outstanding *o;
 
-	if (r->pending.waiting_head == r->pending.waiting_tail)
+	if (!w)
 		return NULL;
 	o = w->client ? take_free_client(r) :
 			&r->pending.outstanding[r->pending.sequence % PAXOS_DEDUP_WINDOW];
@@ -229,6 +259,7 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 	*o = (struct paxos_outstanding) {
 		.entry = {
 			.type = w->type,
+			.ordered = w->ordered,
 			.value = w->value,
 			.id = {
 				.origin = r->settings.node,
@@ -242,6 +273,10 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 		.epoch = w->epoch,
 		.sent_us = r->now_us,
 	};
+	if (w->ordered)
+		paxos_order_add(r, o);
+	if (w->producer)
+		w->producer->issued = w->sequence;
 	r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
 	r->pending.waiting_head++;
 	r->pending.unanswered++;
@@ -265,10 +300,26 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 		o = &r->pending.client[i];
 		if (!o->entry.type || !paxos_id_equal(&o->entry.id, &chosen->entry.id))
 			continue;
-		answer_delivered(fx, o->cookie, true, first);
+		answer_delivered(r, fx, o->cookie, &o->entry, first);
 		if (o->cookie && first == chosen->slot)
 			fx->answer[fx->answers - 1].ballot = chosen->ballot;
 		r->pending.delivered_us = r->now_us;
+		release_outstanding(r, o);
+	}
+}
+
+/* The entry with @id was early.  Retry the ordered proposals with that id, or give them up. */
+static port_rare void retry_early(struct paxos_replica *r, const struct paxos_proposal_id *id,
+				  struct paxos_effects *fx)
+{
+	struct paxos_answer a = { .outcome = PAXOS_OUTCOME_STALE, .why = PAXOS_WHY_EARLY };
+	struct paxos_outstanding *o, *next;
+
+	for (o = paxos_order_next(r, NULL); o; o = next) {
+		next = paxos_order_next(r, o);
+		if (!paxos_id_equal(&o->entry.id, id) || paxos_order_early(r, o))
+			continue;
+		paxos_answer(fx, o->cookie, &a);
 		release_outstanding(r, o);
 	}
 }
@@ -289,6 +340,10 @@ void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen 
 
 	if (!r->pending.unanswered)
 		return;
+	if (!first && paxos_table_is_early(&r->table, &chosen->entry)) {
+		retry_early(r, id, fx);
+		return;
+	}
 	if (id->client) {
 		client_delivered(r, chosen, first, fx);
 		return;
@@ -315,8 +370,8 @@ void paxos_pending_retry_all(struct paxos_replica *r)
 
 	r->pending.retry_us = 0;
 	for (i = 0; i < OUTSTANDING_MAX; i++) {
-		outstanding_at(r, i)->sent_us = 0;
-		outstanding_at(r, i)->resent = 0;
+		paxos_outstanding_at(r, i)->sent_us = 0;
+		paxos_outstanding_at(r, i)->resent = 0;
 	}
 }
 
@@ -383,30 +438,49 @@ static bool resolve_if_settled(struct paxos_replica *r, struct paxos_outstanding
 		return false;
 	if (o->cookie == PAXOS_MEMBERSHIP_COOKIE)
 		paxos_membership_cancel(r, r->change.cookie, fx);
-	answer_delivered(fx, o->cookie, id->client, first);
+	answer_delivered(r, fx, o->cookie, &o->entry, first);
 	release_outstanding(r, o);
 	return true;
 }
 
+/* A position in the outstanding proposals.  The ordered ones come last, in their order. */
+struct scan {
+	u32 index;
+	struct paxos_outstanding *ordered;
+};
+
+static struct paxos_outstanding *scan_next(struct paxos_replica *r, struct scan *scan)
+{
+	struct paxos_outstanding *o;
+
+	while (scan->index < PAXOS_DEDUP_WINDOW + r->pending.clients_end) {
+		o = paxos_outstanding_at(r, scan->index++);
+		if (o->entry.type && !o->entry.ordered)
+			return o;
+	}
+	o = scan->ordered;
+	if (o)
+		scan->ordered = paxos_order_next(r, o);
+	return o;
+}
+
 /*
- * Returns the next outstanding proposal that is due for a retry, from index *@i on, or NULL at the
- * end.  The scan is skipped before @r->pending.retry_us, and recomputes that time.  A loop that
+ * Returns the next outstanding proposal that is due for a retry, or NULL at the end.  The scan
+ * begins zeroed.  It is skipped before @r->pending.retry_us, and recomputes that time.  A loop that
  * stops early must therefore set it.
  */
-static struct paxos_outstanding *next_due_retry(struct paxos_replica *r, u32 *i,
+static struct paxos_outstanding *next_due_retry(struct paxos_replica *r, struct scan *scan,
 						struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
 
-	if (!*i) {
+	if (!scan->index) {
 		if (r->now_us < r->pending.retry_us)
 			return NULL;
 		r->pending.retry_us = ~0ull;
+		scan->ordered = paxos_order_next(r, NULL);
 	}
-	while (*i < PAXOS_DEDUP_WINDOW + r->pending.clients_end) {
-		o = outstanding_at(r, (*i)++);
-		if (!o->entry.type)
-			continue;
+	while ((o = scan_next(r, scan))) {
 		if (r->now_us < retry_at(r, o))
 			r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
 		else if (!resolve_if_settled(r, o, fx))
@@ -426,9 +500,10 @@ static void note_attempt(struct paxos_replica *r, struct paxos_outstanding *o)
 static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
-	u32 i = 0, sent = 0;
+	struct scan scan = {};
+	u32 sent = 0;
 
-	while ((o = next_due_retry(r, &i, fx))) {
+	while ((o = next_due_retry(r, &scan, fx))) {
 		if (sent++ == PAXOS_RESENDS_MAX ||
 		    !(paxos_forward_is_known(r, &o->entry.id) ||
 		      paxos_forward_enqueue(r, &o->entry, o->epoch))) {
@@ -461,11 +536,12 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 {
 	struct paxos_outstanding *o;
 	struct forwards f = {};
-	u32 i = 0, sent = 0, bytes = 0, max_bytes = 0;
+	struct scan scan = {};
+	u32 sent = 0, bytes = 0, max_bytes = 0;
 
 	if (!paxos_paths_room(&r->paths, leader))
 		return;
-	while ((o = next_due_retry(r, &i, fx))) {
+	while ((o = next_due_retry(r, &scan, fx))) {
 		if (o->sent_us && proposal_in_flight(r, o, leader)) {
 			note_attempt(r, o);
 			continue;
@@ -491,7 +567,7 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 	while (paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) &&
 	       paxos_pipeline_has_room(r, r->pending.unanswered_bytes) &&
 	       !(paxos_refuses_values(r, fx) && paxos_pending_next(r) == PAXOS_ENTRY_VALUE)) {
-		o = paxos_pending_issue(r);
+		o = paxos_pending_issue(r, fx);
 		if (!o)
 			break;
 		forwards_add(r, fx, &f, leader, o, 0);
@@ -549,7 +625,7 @@ static void abandon_proposals(struct paxos_replica *r, struct paxos_effects *fx)
 		paxos_membership_cancel(r, r->change.cookie, fx);
 	refuse_waiting(r, fx, PAXOS_OUTCOME_WITHDRAWN, false);
 	for (i = 0; i < OUTSTANDING_MAX && fx->answers < PAXOS_ANSWERS_MAX; i++) {
-		o = outstanding_at(r, i);
+		o = paxos_outstanding_at(r, i);
 		if (!o->entry.type)
 			continue;
 		answer_outcome(fx, o->cookie, PAXOS_OUTCOME_UNKNOWN);
@@ -643,5 +719,5 @@ void paxos_pending_clear(struct paxos_replica *r)
 	for (; r->pending.waiting_head != r->pending.waiting_tail; r->pending.waiting_head++)
 		drop_waiting(&r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX]);
 	for (i = 0; i < OUTSTANDING_MAX; i++)
-		paxos_entry_clear(&outstanding_at(r, i)->entry);
+		paxos_entry_clear(&paxos_outstanding_at(r, i)->entry);
 }

@@ -202,7 +202,7 @@ static bool propose_own(struct paxos_replica *r, struct paxos_effects *fx, struc
 	if (!type || !can_fit_slot(fx, &largest) || lacks_space(r, fx, type))
 		return false;
 	slot = paxos_slot_alloc(r, r->proposer.next_slot);
-	own = slot ? paxos_pending_issue(r) : NULL;
+	own = slot ? paxos_pending_issue(r, fx) : NULL;
 	if (!own || !may_admit(r, &own->entry, own->epoch))
 		return own;
 	return propose_in(r, fx, a, slot, &own->entry);

@@ -136,6 +136,14 @@ bool paxos_client_delivered(const struct paxos_table *t, const struct paxos_prop
 	return *first != 0;
 }
 
+/* The highest delivered sequence number of @client; 0 if the table does not hold the client. */
+u64 paxos_client_newest(const struct paxos_table *t, u64 client)
+{
+	const struct paxos_client *c = find_client(t, client);
+
+	return c ? c->newest : 0;
+}
+
 /* Record that proposal @id is delivered in slot @t->slot. */
 void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id *id)
 {

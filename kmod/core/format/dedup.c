@@ -48,6 +48,30 @@ bool paxos_dedup_delivered(const struct paxos_dedup *s, const struct paxos_propo
 	       window_test(s, id->sequence);
 }
 
+/*
+ * True if all lower sequence numbers of @id's incarnation were delivered.  Those below the window
+ * were, because a node issues a sequence number only after the one a window lower is delivered.
+ */
+bool paxos_dedup_is_next(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
+{
+	u64 at = s->newest < PAXOS_DEDUP_WINDOW ? 1 : s->newest - PAXOS_DEDUP_WINDOW + 1;
+	u64 all = ~0ull;
+	unsigned int i;
+
+	if (id->incarnation != s->incarnation)
+		return id->sequence == 1;
+	if (id->sequence > s->newest + 1)
+		return false;
+	for (i = 0; i < ARRAY_SIZE(s->delivered); i++)
+		all &= s->delivered[i];
+	if (all == ~0ull)
+		return true;
+	for (; at < id->sequence; at++)
+		if (!window_test(s, at))
+			return false;
+	return true;
+}
+
 /* The slow path of paxos_dedup_deliver(): @id is out of order or from another session. */
 static port_rare bool deliver_slow_path(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {

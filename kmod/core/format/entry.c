@@ -9,7 +9,7 @@ static struct paxos_entry_hdr make_entry_hdr(const struct paxos_entry *entry)
 {
 	return (struct paxos_entry_hdr) {
 		.type = entry->type,
-		.client = entry->id.client,
+		.flags = paxos_entry_flags(entry),
 		.origin = cpu_to_le16(entry->id.origin),
 		.length = cpu_to_le32(entry->value.length),
 		.incarnation = cpu_to_le64(entry->id.incarnation),

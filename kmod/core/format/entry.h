@@ -50,7 +50,13 @@ struct paxos_entry {
 	struct paxos_proposal_id id;
 	struct paxos_value value;
 	u8 type;			/* enum paxos_entry_type; 0: no entry */
+	bool ordered;			/* see paxos_table_is_early() */
 };
+
+static inline u8 paxos_entry_flags(const struct paxos_entry *entry)
+{
+	return entry->id.client * PAXOS_ENTRY_CLIENT | entry->ordered * PAXOS_ENTRY_ORDERED;
+}
 
 static inline bool paxos_id_equal(const struct paxos_proposal_id *a,
 				  const struct paxos_proposal_id *b)
@@ -67,7 +73,7 @@ static inline bool paxos_id_equal(const struct paxos_proposal_id *a,
 static inline bool paxos_entry_equal(const struct paxos_entry *a, const struct paxos_entry *b)
 {
 	return a->type == b->type && paxos_id_equal(&a->id, &b->id) &&
-	       a->id.origin == b->id.origin &&
+	       a->id.origin == b->id.origin && a->ordered == b->ordered &&
 	       a->value.length == b->value.length &&
 	       (!a->value.data || !b->value.data ||
 		!memcmp(a->value.data, b->value.data, a->value.length));
@@ -114,7 +120,7 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 	const struct paxos_proposal_id *id = &entry->id;
 	u32 length = entry->value.length;
 
-	if (!id->origin)
+	if (!id->origin || (entry->ordered && entry->type != PAXOS_ENTRY_VALUE))
 		return false;
 	/* A client proposes only values, and has a nonzero id and no nonce. */
 	if (id->client && (entry->type != PAXOS_ENTRY_VALUE || !id->incarnation || id->nonce))
@@ -130,7 +136,7 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 
 /*
  * Decode the next entry from @reader.  The value is not copied: it points into @buf, and no
- * reference is taken.  Returns false if the input is too short or its client flag is invalid.
+ * reference is taken.  Returns false if the input is too short or has an unknown flag.
  * paxos_entry_valid() makes the remaining checks.
  */
 static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_reader *reader,
@@ -140,7 +146,7 @@ static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_read
 	const u8 *data;
 	u32 value;
 
-	if (!packed || packed->hdr.client > 1)
+	if (!packed || packed->hdr.flags & ~PAXOS_ENTRY_FLAGS)
 		return false;
 	value = le32_to_cpu(packed->hdr.length);
 	data = paxos_read(reader, value);
@@ -153,7 +159,8 @@ static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_read
 	entry->id.nonce = le64_to_cpu(packed->hdr.nonce);
 	entry->id.sequence = le64_to_cpu(packed->hdr.sequence);
 	entry->id.origin = le16_to_cpu(packed->hdr.origin);
-	entry->id.client = packed->hdr.client;
+	entry->id.client = packed->hdr.flags & PAXOS_ENTRY_CLIENT;
+	entry->ordered = packed->hdr.flags & PAXOS_ENTRY_ORDERED;
 	entry->type = packed->hdr.type;
 	return true;
 }

@@ -193,7 +193,7 @@ static inline void make_tag(struct paxos_record_tag *tag, const struct paxos_rec
 	tag->type = cpu_to_le16(record->type);
 	tag->origin = cpu_to_le16(record->entry.id.origin);
 	tag->entry = record->entry.type;
-	tag->client = record->entry.id.client;
+	tag->flags = paxos_entry_flags(&record->entry);
 	memset(tag->reserved, 0, sizeof(tag->reserved));
 }
 
@@ -762,12 +762,13 @@ static bool read_entry(const struct paxos_record_tag *tag, const u8 *payload,
 
 	*entry = (struct paxos_entry) {
 		.type = tag->entry,
+		.ordered = tag->flags & PAXOS_ENTRY_ORDERED,
 		.id = {
 			.incarnation = le64_to_cpu(tag->incarnation),
 			.nonce = le64_to_cpu(tag->nonce),
 			.sequence = le64_to_cpu(tag->sequence),
 			.origin = le16_to_cpu(tag->origin),
-			.client = tag->client,
+			.client = tag->flags & PAXOS_ENTRY_CLIENT,
 		},
 		.value = {
 			.buf = length && payload ? buf : NULL,
@@ -775,7 +776,7 @@ static bool read_entry(const struct paxos_record_tag *tag, const u8 *payload,
 			.length = length,
 		},
 	};
-	return tag->client <= 1 && paxos_entry_valid(entry);
+	return !(tag->flags & ~PAXOS_ENTRY_FLAGS) && paxos_entry_valid(entry);
 }
 
 /*

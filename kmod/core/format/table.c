@@ -58,6 +58,24 @@ bool paxos_table_delivered(const struct paxos_table *t, const struct paxos_propo
 	return !dedup || paxos_dedup_delivered(dedup, id);
 }
 
+static bool is_next(const struct paxos_table *t, const struct paxos_proposal_id *id)
+{
+	const struct paxos_dedup *dedup;
+
+	if (id->client)
+		return id->sequence == paxos_client_newest(t, id->incarnation) + 1;
+	dedup = find_dedup(t, id->origin);
+	return dedup && paxos_dedup_is_next(dedup, id);
+}
+
+bool paxos_table_is_early(const struct paxos_table *t, const struct paxos_entry *entry)
+{
+	u64 first;
+
+	return entry->ordered && !is_next(t, &entry->id) &&
+	       !paxos_table_delivered(t, &entry->id, &first);
+}
+
 /* ---- members ---- */
 
 static bool has_disk(const struct paxos_config_member *member)
@@ -217,7 +235,8 @@ u8 paxos_table_apply(struct paxos_table *t, const struct paxos_entry *entry, u64
 			set_seed(t, &entry->id);
 		return PAXOS_ENTRY_NOOP;
 	}
-	if (entry->type == PAXOS_ENTRY_NOOP || !deliver_proposal(t, &entry->id, first))
+	if (entry->type == PAXOS_ENTRY_NOOP || paxos_table_is_early(t, entry) ||
+	    !deliver_proposal(t, &entry->id, first))
 		return PAXOS_ENTRY_NOOP;
 	*first = t->slot;
 	if (entry->type == PAXOS_ENTRY_CONFIG && !apply_config(t, entry))

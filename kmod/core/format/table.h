@@ -32,6 +32,7 @@
 #endif
 
 #define PAXOS_LOG_FORMAT_SEED	3u	/* the first log format in which a log has a seed */
+#define PAXOS_LOG_FORMAT_ORDER	5u	/* the first log format with ordered entries */
 
 /* A node's network address. */
 struct paxos_endpoint {
@@ -106,8 +107,8 @@ void paxos_table_first(struct paxos_table *table, const struct paxos_config *con
 
 /*
  * Apply @entry, which was chosen in slot @table->slot + 1.  Returns the type that it is delivered
- * as.  That is NOOP for a duplicate, a superseded proposal, a format change, or a CONFIG that is
- * not a valid successor of the newest configuration.
+ * as.  That is NOOP for a duplicate, a superseded or early proposal, a format change, or a CONFIG
+ * that is not a valid successor of the newest configuration.
  *
  * *@first is set to the slot where the proposal was first delivered: this slot, or an earlier one
  * for a client's duplicate.  It is 0 if that slot is unknown.
@@ -120,6 +121,13 @@ u8 paxos_table_apply(struct paxos_table *table, const struct paxos_entry *entry,
  */
 bool paxos_table_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			   u64 *first);
+
+/*
+ * True if @entry is ordered and may still be delivered, but not in the next slot.  A client's entry
+ * must directly follow the client's newest one.  A node's entry must follow all proposals of that
+ * incarnation with a lower sequence number.  An early entry leaves no trace in the table.
+ */
+bool paxos_table_is_early(const struct paxos_table *table, const struct paxos_entry *entry);
 
 /* The configuration that governs @slot, which must not exceed @t->slot + PAXOS_WINDOW. */
 static inline const struct paxos_config *paxos_table_config(const struct paxos_table *t, u64 slot)
@@ -157,6 +165,7 @@ void paxos_clients_clear_filter(struct paxos_table *table);
 void paxos_client_deliver(struct paxos_table *table, const struct paxos_proposal_id *id);
 bool paxos_client_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			    u64 *first);
+u64 paxos_client_newest(const struct paxos_table *table, u64 client);
 u64 paxos_clients_epoch(const struct paxos_table *table);
 u64 paxos_clients_stamp(const struct paxos_table *table, u64 client, u64 sequence);
 bool paxos_clients_expired(const struct paxos_table *table, u64 epoch);
@@ -166,6 +175,7 @@ bool paxos_clients_valid(const struct paxos_table *table);
 
 /* dedup.c */
 bool paxos_dedup_deliver(struct paxos_dedup *dedup, const struct paxos_proposal_id *id);
+bool paxos_dedup_is_next(const struct paxos_dedup *dedup, const struct paxos_proposal_id *id);
 bool paxos_dedup_delivered(const struct paxos_dedup *dedup, const struct paxos_proposal_id *id);
 
 #endif /* _PAXOS_CORE_TABLE_H */

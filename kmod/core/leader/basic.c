@@ -110,8 +110,8 @@ static bool round_is_done(const struct paxos_replica *r)
 {
 	return r->basic.in_round && paxos_leads(r) && r->delivered + 1 == r->proposer.next_slot &&
 	       r->phase1.reported_slot < r->proposer.next_slot && r->commit_sent == r->commit &&
-	       r->proposer.queue_head == r->proposer.queue_tail &&
-	       (paxos_basic_closing(r) || !paxos_pending_any(r));
+	       (paxos_basic_closing(r) ||
+		(r->proposer.queue_head == r->proposer.queue_tail && !paxos_pending_any(r)));
 }
 
 /*

@@ -123,11 +123,16 @@ void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_note_commit_recorded(r, r->commit, fx->batch->sequence);
 }
 
-/* Note the log format that a recorded @entry switches to, whether or not it is ever chosen. */
+/*
+ * Note the log format that a recorded @entry switches to or needs, whether or not it is ever
+ * chosen.  A lagging node can accept an ordered entry before it has seen the switch.
+ */
 void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *entry)
 {
 	if (entry->type == PAXOS_ENTRY_FORMAT)
 		r->journal.log_format = port_max((u64)r->journal.log_format, entry->id.sequence);
+	else if (entry->ordered)
+		r->journal.log_format = port_max((u32)r->journal.log_format, PAXOS_LOG_FORMAT_ORDER);
 }
 
 /*

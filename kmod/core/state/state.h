@@ -469,6 +469,13 @@ static inline bool paxos_in_contact(const struct paxos_replica *r, unsigned int 
 	       r->drained_us <= paxos_alive_us(peer) + paxos_election_us(r);
 }
 
+/* The outstanding proposals without a client id come first, then those with one. */
+static inline struct paxos_outstanding *paxos_outstanding_at(struct paxos_replica *r, u32 i)
+{
+	return i < PAXOS_DEDUP_WINDOW ? &r->pending.outstanding[i] :
+					&r->pending.client[i - PAXOS_DEDUP_WINDOW];
+}
+
 /* Does the link to @member work in both directions? */
 static inline bool paxos_linked(const struct paxos_replica *r, unsigned int member)
 {

@@ -99,7 +99,7 @@ STATUS = {
     "snapshot_needed": (int, None), "strays": [STRAY],
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
     "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
-    "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 4,
+    "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 5,
     "keep_copy": bool, "single_copy": None, "kernel": None,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
@@ -468,7 +468,7 @@ STORY = [
     (1, "claim del kv backup", 0, {"group": "kv", "name": "backup", "changed": True}),
     (1, "claim del kv backup", 5, "claim"),
     (1, "claim del kv backup --idempotent", 0, {"group": "kv", "name": "backup", "changed": False}),
-    (1, "upgrade finalize kv", 0, {"group": "kv", "log_format": 4, "changed": False}),
+    (1, "upgrade finalize kv", 0, {"group": "kv", "log_format": 5, "changed": False}),
 
     # Keys.
     (1, "key add kv none", 0, {"group": "kv", "key": "none"}),

@@ -13,6 +13,7 @@ static const char *const features[] = {
 	[2] = "client deduplication that does not degrade",
 	[3] = "protection from modules before 0.2.0, which can trim claimed slots or deliver a value twice",
 	[4] = "protection from modules that write the journal without parity",
+	[5] = "ordered streams of values",
 };
 
 uint32_t module_version(const struct ipc_status *status)
