@@ -21,7 +21,7 @@
 
 /* The type of a request.  Each comment lists the fields of struct paxos_request that it uses. */
 enum paxos_kind {
-	PAXOS_KIND_PROPOSE,		/* @value, @data, @length; @client, @sequence */
+	PAXOS_KIND_PROPOSE,		/* @value, and @data through @producer */
 	PAXOS_KIND_BARRIER,
 	PAXOS_KIND_TRANSFER,		/* @node */
 	PAXOS_KIND_MEMBER,		/* @change; @value is a buffer for the configuration */
@@ -73,8 +73,10 @@ struct paxos_request {
 		struct {
 			const u8 *data;	/* points into @value */
 			u32 length;
+			bool ordered;
 			u64 client;	/* client id; 0: none */
 			u64 sequence;
+			struct paxos_producer *producer;	/* if @ordered without @client */
 		};
 		u16 node;
 		struct paxos_change change;

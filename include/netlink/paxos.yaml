@@ -1015,6 +1015,14 @@ attribute-sets:
         doc: >-
           Not 0: this node is meant to become a voter, in place of NODE if that
           is given. Its profile says so until it is one
+      -
+        name: stream
+        type: u64
+        doc: >-
+          Makes the proposals of a PROPOSE request ordered without a client id.
+          Each has a SEQUENCE that counts from 1, and is delivered only after
+          the previous one. A socket has one stream, which another id replaces.
+          A stream ends when its group stops on this node
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1051,9 +1059,17 @@ attribute-sets:
         name: sequence
         type: u64
         doc: >-
-          The client's sequence number, starting at 1; only with CLIENT. A
-          proposal gets ESTALE if this is PAXOS_CLIENT_WINDOW or more below the
-          client's newest chosen sequence number
+          The sequence number, starting at 1; only with CLIENT or the request's
+          STREAM. A client's proposal gets ESTALE if this is PAXOS_CLIENT_WINDOW
+          or more below the client's newest chosen sequence number
+      -
+        name: ordered
+        type: flag
+        doc: >-
+          With CLIENT: the value is delivered only after that of SEQUENCE - 1,
+          so the client's values are in the log in order and without a gap.
+          Submit them in order, and give each of them this flag. A value that is
+          too old for its slot to be known gets EALREADY instead of ESTALE
   -
     name: result
     name-prefix: paxos-result-a-
@@ -1068,13 +1084,15 @@ attribute-sets:
         name: error
         type: u32
         doc: >-
-          0 or a positive errno. The outcome is unknown after ETIMEDOUT,
-          ESHUTDOWN (the group was deleted), EIO (this node is suspended) and
-          ESTALE (SEQUENCE is too old, or CLIENT was evicted). EHOSTUNREACH:
-          the proposal never left this node and is withdrawn; one with CLIENT
-          gets ETIMEDOUT or EIO instead. ENOSPC: the journal is full and this
-          attempt was refused; another attempt with the same CLIENT and
-          SEQUENCE may still be chosen
+          0 or a positive errno. For a proposal, it describes this attempt;
+          another one with the same CLIENT and SEQUENCE may still be chosen.
+          Chosen: 0, and EALREADY (an ORDERED value was delivered earlier).
+          Never chosen: EHOSTUNREACH (withdrawn; never with CLIENT), ENOSPC (the
+          journal is full), ECANCELED (the previous value of STREAM was not
+          sent) and EOPNOTSUPP (order needs log format 5). Unknown: ETIMEDOUT,
+          ESHUTDOWN (the group was stopped), EIO (this node is suspended),
+          ESTALE (SEQUENCE is too old, or CLIENT was evicted), ENOLINK (the
+          value before an ORDERED one is not in the log), and any other error
       -
         name: slot
         type: u64
@@ -1095,6 +1113,10 @@ attribute-sets:
         name: message
         type: string
         doc: The cause of the error and how to fix it; only with some errors
+      -
+        name: sequence
+        type: u64
+        doc: With EALREADY, the client's newest delivered sequence number
   -
     name: entry
     name-prefix: paxos-entry-a-
@@ -2330,6 +2352,7 @@ operations:
         proposal gets exactly one RESULT, in a later PROPOSE message with the
         request's sequence number: GROUP, RESULT (repeated). Results that do not
         fit in the receive buffer are kept, and PAXOS_CMD_RESULTS resends them.
+        EBUSY: STREAM is new, and the socket has requests without a result.
         ENOBUFS: the socket would exceed PAXOS_INFLIGHT_MAX, or the group's
         queue is full.
         EMSGSIZE: a value is longer than PAXOS_VALUE_MAX.
@@ -2341,6 +2364,7 @@ operations:
             - group
             - proposal
             - generation
+            - stream
         reply:
           attributes:
             - group
@@ -2349,7 +2373,8 @@ operations:
       name: results
       doc: |
         Send the results that were kept because this socket's receive buffer was
-        full.
+        full. Read the socket until it is empty first: results that still do
+        not fit are kept again.
       attribute-set: paxos
       # No permission is needed, because the original requests were checked.
       do:

@@ -360,6 +360,8 @@ static void dispatch_proposals(struct paxos_group *group)
 		event.client = request->client;
 		event.sequence = request->sequence;
 		event.epoch = request->epoch;
+		event.producer = request->producer;
+		event.ordered = request->ordered;
 		if (!offer(group, request, &event)) {
 			stamp_waiting(group);
 			return;

@@ -47,6 +47,14 @@ static int why_error(enum paxos_kind kind, u8 why)
 		return -ENOSPC;
 	case PAXOS_WHY_DAMAGED:
 		return -EUCLEAN;
+	case PAXOS_WHY_NOT_FINALIZED:
+		return -EOPNOTSUPP;
+	case PAXOS_WHY_GAP:
+		return -ECANCELED;
+	case PAXOS_WHY_EARLY:
+		return -ENOLINK;
+	case PAXOS_WHY_DELIVERED:
+		return -EALREADY;
 	default:
 		return -EINVAL;
 	}
@@ -94,11 +102,11 @@ static __always_inline void count_proposal(struct paxos_group *group,
 		[PAXOS_OUTCOME_WITHDRAWN] = PAXOS_STATS_A_WITHDRAWN,
 		[PAXOS_OUTCOME_FULL] = PAXOS_STATS_A_FULL,
 		[PAXOS_OUTCOME_STALE] = PAXOS_STATS_A_STALE,
+		[PAXOS_OUTCOME_REFUSED] = PAXOS_STATS_A_WITHDRAWN,
 	};
 	u64 took_us = now_us - request->queued_us;
 
 	trace_paxos_answered(group->name, group->node, answer->slot, took_us, error);
-	/* Only commands can have PAXOS_OUTCOME_REFUSED. */
 	if (WARN_ON_ONCE(answer->outcome >= ARRAY_SIZE(which)))
 		return;
 	paxos_stats_add(&group->stats, which[answer->outcome], 1);
@@ -126,7 +134,8 @@ static __always_inline void finish_at(struct paxos_group *group, struct paxos_re
 	error = outcome_error(request->kind, answer->outcome, answer->why, fails);
 	if (request->kind == PAXOS_KIND_PROPOSE) {
 		count_proposal(group, request, answer, error, now_us);
-		paxos_progress_note(&group->advance.proposals, request->queued_us, now_us, error);
+		paxos_progress_note(&group->advance.proposals, request->queued_us, now_us,
+				    error == -EALREADY ? 0 : error);
 	} else if (request->kind == PAXOS_KIND_BARRIER) {
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, !error);
 		paxos_progress_note(&group->advance.barriers, request->queued_us, now_us, error);
@@ -269,6 +278,19 @@ static void why_text(const struct paxos_request *request, char *text)
 	case PAXOS_WHY_SUPERSEDED:
 		set_text(text,
 			 "the sequence is too old or the client was evicted: outcome unknown");
+		break;
+	case PAXOS_WHY_NOT_FINALIZED:
+		set_text(text, "order needs log format 5: run paxosctl upgrade finalize");
+		break;
+	case PAXOS_WHY_GAP:
+		set_text(text, "the stream's previous value was not sent, so this one is withdrawn");
+		break;
+	case PAXOS_WHY_EARLY:
+		set_text(text, "the client's previous value is not in the log: outcome unknown");
+		break;
+	case PAXOS_WHY_DELIVERED:
+		set_text(text, "already chosen; the client's newest sequence is %llu",
+			 request->slot);
 		break;
 	}
 }

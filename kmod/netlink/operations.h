@@ -73,7 +73,7 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_PROPOSE,
 		.doit = propose_doit,
 		.policy = paxos_propose_policy,
-		.maxattr = PAXOS_A_GENERATION,
+		.maxattr = PAXOS_A_STREAM,
 	}, {
 		.cmd = PAXOS_CMD_RESULTS,
 		.doit = results_doit,

@@ -19,7 +19,7 @@ extern const struct nla_policy paxos_group_del_policy[PAXOS_A_GROUP + 1];
 extern const struct nla_policy paxos_peer_add_policy[PAXOS_A_SECOND_ADDRESS + 1];
 extern const struct nla_policy paxos_peer_del_policy[PAXOS_A_NODE + 1];
 extern const struct nla_policy paxos_peer_get_policy[PAXOS_A_GROUP + 1];
-extern const struct nla_policy paxos_propose_policy[PAXOS_A_GENERATION + 1];
+extern const struct nla_policy paxos_propose_policy[PAXOS_A_STREAM + 1];
 extern const struct nla_policy paxos_learn_policy[PAXOS_A_COUNT + 1];
 extern const struct nla_policy paxos_status_policy[PAXOS_A_GROUP + 1];
 extern const struct nla_policy paxos_barrier_policy[PAXOS_A_TIMEOUT_MS + 1];
@@ -40,7 +40,7 @@ extern const struct nla_policy paxos_channel_open_policy[PAXOS_A_CHANNEL + 1];
 extern const struct nla_policy paxos_channel_send_policy[PAXOS_A_DATA + 1];
 extern const struct nla_policy paxos_claim_report_policy[PAXOS_A_REPORT + 1];
 extern const struct nla_policy paxos_disk_test_policy[PAXOS_A_GROUP + 1];
-extern const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_SEQUENCE + 1];
+extern const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_ORDERED + 1];
 extern const struct nla_policy paxos_report_request_policy[PAXOS_REPORT_A_UNAPPLIED + 1];
 
 #endif /* _PAXOS_NETLINK_POLICY_H */

@@ -59,6 +59,7 @@ static bool parse_attrs_fast(struct nlattr **tb, const struct nlattr *proposal)
 	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_TIMEOUT_MS, sizeof(u32));
 	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_CLIENT, sizeof(u64));
 	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_SEQUENCE, sizeof(u64));
+	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_ORDERED, 0);
 	return at == end;
 }
 
@@ -89,6 +90,12 @@ static int parse_client(struct paxos_request *request, struct nlattr **tb,
 	const struct nlattr *client = tb[PAXOS_PROPOSAL_A_CLIENT];
 	const struct nlattr *sequence = tb[PAXOS_PROPOSAL_A_SEQUENCE];
 
+	request->ordered = !!tb[PAXOS_PROPOSAL_A_ORDERED];
+	if (!client && request->ordered) {
+		NL_SET_ERR_MSG_ATTR(extack, tb[PAXOS_PROPOSAL_A_ORDERED],
+				    "an ordered proposal needs a client or a stream");
+		return -EINVAL;
+	}
 	if (!client && !sequence)
 		return 0;
 	if (!client || !sequence) {
@@ -105,10 +112,25 @@ static int parse_client(struct paxos_request *request, struct nlattr **tb,
 	return -EINVAL;
 }
 
+/* Parse the position of a proposal in the request's PAXOS_A_STREAM. */
+static int parse_position(struct paxos_request *request, struct nlattr **tb,
+			  struct netlink_ext_ack *extack)
+{
+	const struct nlattr *sequence = tb[PAXOS_PROPOSAL_A_SEQUENCE];
+
+	request->ordered = true;
+	request->sequence = sequence ? nla_get_u64(sequence) : 0;
+	if (request->sequence && !tb[PAXOS_PROPOSAL_A_CLIENT])
+		return 0;
+	NL_SET_ERR_MSG(extack, "each proposal of a stream needs a sequence from 1 on, and no client");
+	return -EINVAL;
+}
+
 /* Build a request from @attr.  About @expected proposals remain, including this one. */
 static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct pools *pools,
-					       u32 expected, struct netlink_ext_ack *extack)
+					       u32 expected, struct genl_info *info)
 {
+	struct netlink_ext_ack *extack = info->extack;
 	struct nlattr *tb[ARRAY_SIZE(paxos_proposal_policy)] = {};
 	const struct nlattr *value;
 	struct paxos_nl_request *nlreq;
@@ -139,7 +161,8 @@ static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct
 	if (!nlreq)
 		return ERR_PTR(-ENOMEM);
 	data = paxos_pool_take(&pools->values, nla_len(value), expected, &nlreq->request.value);
-	err = parse_client(&nlreq->request, tb, extack);
+	err = info->attrs[PAXOS_A_STREAM] ? parse_position(&nlreq->request, tb, extack) :
+					    parse_client(&nlreq->request, tb, extack);
 	if (err || !data) {
 		paxos_nl_request_free(nlreq);
 		return ERR_PTR(err ?: -ENOMEM);
@@ -172,7 +195,7 @@ static int parse_proposals(struct genl_info *info, struct pools *pools, struct l
 				     PAXOS_INFLIGHT_MAX);
 			return -ENOBUFS;
 		}
-		nlreq = parse_proposal(attr, pools, rem / attr->nla_len, info->extack);
+		nlreq = parse_proposal(attr, pools, rem / attr->nla_len, info);
 		if (IS_ERR(nlreq))
 			return PTR_ERR(nlreq);
 		list_add_tail(&nlreq->node, list);

@@ -31,6 +31,12 @@
 
 #define RESULTS_MAX	64u	/* maximum results per message */
 
+/* The socket's stream of ordered proposals without a client id. */
+struct stream {
+	u64 id, generation;
+	struct paxos_producer producer;	/* the engine owns this while proposals are pending */
+};
+
 struct paxos_requester {
 	struct paxos_owner owner;
 	struct rb_node node;		/* in paxos_net.sockets, ordered by @portid */
@@ -43,6 +49,7 @@ struct paxos_requester {
 	u32 inflight;			/* requests in @pending and @results */
 	struct list_head pending;	/* requests that have no result yet */
 	struct list_head results;	/* requests whose result is not delivered yet */
+	struct stream stream;
 };
 
 static void requester_free(struct kref *refs)
@@ -292,6 +299,9 @@ static int put_result_details(struct sk_buff *skb, const struct paxos_request *r
 	if (!request->error && nla_put_u64_64bit(skb, PAXOS_RESULT_A_BALLOT, request->ballot,
 						 PAXOS_RESULT_A_PAD))
 		return -EMSGSIZE;
+	if (request->why == PAXOS_WHY_DELIVERED &&
+	    nla_put_u64_64bit(skb, PAXOS_RESULT_A_SEQUENCE, request->slot, PAXOS_RESULT_A_PAD))
+		return -EMSGSIZE;
 	paxos_outcome_text(request, text);
 	return *text ? nla_put_string(skb, PAXOS_RESULT_A_MESSAGE, text) : 0;
 }
@@ -510,14 +520,36 @@ static void requests_done(struct paxos_owner *owner, struct list_head *requests)
 }
 
 /*
+ * Make @id the socket's stream.  A stream cannot continue in another run of the group, which does
+ * not know whether its earlier proposals were chosen.
+ */
+static int select_stream(struct paxos_requester *requester, const struct paxos_group *group, u64 id,
+			 struct netlink_ext_ack *extack)
+{
+	struct stream *stream = &requester->stream;
+
+	if (stream->id == id && stream->generation == group->generation)
+		return 0;
+	if (!list_empty(&requester->pending)) {
+		NL_SET_ERR_MSG(extack, "a new stream must wait for this socket's earlier results");
+		return -EBUSY;
+	}
+	*stream = (struct stream) { .id = id, .generation = group->generation };
+	return 0;
+}
+
+/*
  * Charge the @count requests on @list, which cost @cost together, to the socket's limit and to the
  * group's budget.  On success, move them to the pending list and link their struct paxos_request
  * into @requests.
  */
 static int admit_requests(struct paxos_requester *requester, struct list_head *list, u32 count,
-			  u32 cost, struct list_head *requests, struct netlink_ext_ack *extack)
+			  u32 cost, struct list_head *requests, struct genl_info *info)
 {
 	struct paxos_nl_request *nlreq = list_first_entry(list, struct paxos_nl_request, node);
+	const struct nlattr *stream = nlreq->request.kind == PAXOS_KIND_PROPOSE ?
+				      info->attrs[PAXOS_A_STREAM] : NULL;
+	struct netlink_ext_ack *extack = info->extack;
 	int err = -EAGAIN;
 
 	mutex_lock(&requester->lock);
@@ -529,12 +561,16 @@ static int admit_requests(struct paxos_requester *requester, struct list_head *l
 		err = -ENOBUFS;
 		goto unlock;
 	}
-	err = paxos_budget_take(&nlreq->group->budgets, &nlreq->request, cost, extack);
+	err = stream ? select_stream(requester, nlreq->group, nla_get_u64(stream), extack) : 0;
+	err = err ?: paxos_budget_take(&nlreq->group->budgets, &nlreq->request, cost, extack);
 	if (err)
 		goto unlock;
 	requester->inflight += count;
-	list_for_each_entry(nlreq, list, node)
+	list_for_each_entry(nlreq, list, node) {
+		if (stream)
+			nlreq->request.producer = &requester->stream.producer;
 		list_add_tail(&nlreq->request.list, requests);
+	}
 	list_splice_tail_init(list, &requester->pending);
 unlock:
 	mutex_unlock(&requester->lock);
@@ -587,7 +623,7 @@ int paxos_nl_submit(struct sk_buff *skb, struct genl_info *info, struct paxos_gr
 	if (!requester)
 		return -ENOMEM;
 	cost = attach_requests(info, requester, group, origin, list, count);
-	err = admit_requests(requester, list, count, cost, &requests, info->extack);
+	err = admit_requests(requester, list, count, cost, &requests, info);
 	if (err)
 		goto put;
 

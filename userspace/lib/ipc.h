@@ -328,6 +328,7 @@ struct ipc_result {
 	int error;		/* 0 or a positive errno */
 	uint64_t slot;
 	uint64_t ballot;
+	uint64_t newest;	/* with EALREADY: the client's newest sequence number */
 	char message[PAXOS_MESSAGE_TEXT_MAX + 1];	/* about @error; empty: none */
 };
 
@@ -349,7 +350,8 @@ struct ipc_proposal {
 	uint64_t cookie;
 	uint32_t timeout_ms;
 	uint64_t client;	/* 0: none */
-	uint64_t sequence;	/* of @client */
+	uint64_t sequence;	/* of @client, or in the message's stream; 0: none */
+	bool ordered;		/* only with @client */
 };
 
 /* A message of @bytes, of which each proposal takes its value's and some more. */
@@ -360,6 +362,8 @@ int ipc_propose_begin(struct ipc *ipc, const char *group, size_t bytes);
 bool ipc_propose_full(struct ipc *ipc, size_t length);
 /* The message is refused unless the group still has this generation. */
 void ipc_propose_generation(struct ipc *ipc, uint64_t generation);
+/* The message's proposals are ordered, and belong to this stream of the socket. */
+void ipc_propose_stream(struct ipc *ipc, uint64_t stream);
 void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal);
 int ipc_propose_send(struct ipc *ipc, uint32_t *sequence);
 int ipc_fd(struct ipc *ipc);

@@ -54,12 +54,21 @@ bool ipc_propose_full(struct ipc *ipc, size_t length)
 }
 
 /* Takes less than IPC_PROPOSAL_OVERHEAD. */
-void ipc_propose_generation(struct ipc *ipc, uint64_t generation)
+static void put_number(struct ipc *ipc, uint16_t type, uint64_t number)
 {
 	unsigned char *start = ipc->proposals.message + ipc->proposals.length;
 
-	ipc->proposals.length += put(start, PAXOS_A_GENERATION, &generation, sizeof(generation)) -
-				 start;
+	ipc->proposals.length += put(start, type, &number, sizeof(number)) - start;
+}
+
+void ipc_propose_generation(struct ipc *ipc, uint64_t generation)
+{
+	put_number(ipc, PAXOS_A_GENERATION, generation);
+}
+
+void ipc_propose_stream(struct ipc *ipc, uint64_t stream)
+{
+	put_number(ipc, PAXOS_A_STREAM, stream);
 }
 
 /* There is room: ipc_propose_full() was asked. */
@@ -75,10 +84,12 @@ void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 	at = put(at, PAXOS_PROPOSAL_A_VALUE, proposal->value, proposal->length);
 	at = put(at, PAXOS_PROPOSAL_A_COOKIE, &proposal->cookie, sizeof(uint64_t));
 	at = put(at, PAXOS_PROPOSAL_A_TIMEOUT_MS, &proposal->timeout_ms, sizeof(uint32_t));
-	if (proposal->client) {
+	if (proposal->client)
 		at = put(at, PAXOS_PROPOSAL_A_CLIENT, &proposal->client, sizeof(uint64_t));
+	if (proposal->client || proposal->sequence)
 		at = put(at, PAXOS_PROPOSAL_A_SEQUENCE, &proposal->sequence, sizeof(uint64_t));
-	}
+	if (proposal->ordered)
+		at = put(at, PAXOS_PROPOSAL_A_ORDERED, "", 0);
 	nest.nla_len = at - start;
 	memcpy(start, &nest, sizeof(nest));
 	ipc->proposals.length += at - start;
@@ -158,6 +169,7 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 	result->error = 0;
 	result->slot = 0;
 	result->ballot = 0;
+	result->newest = 0;
 	while ((attr = ipc_next(&at, end))) {
 		switch (attr->nla_type & NLA_TYPE_MASK) {
 		case PAXOS_RESULT_A_COOKIE:
@@ -171,6 +183,9 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 			break;
 		case PAXOS_RESULT_A_BALLOT:
 			get(attr, &result->ballot, sizeof(result->ballot));
+			break;
+		case PAXOS_RESULT_A_SEQUENCE:
+			get(attr, &result->newest, sizeof(result->newest));
 			break;
 		case PAXOS_RESULT_A_MESSAGE:
 			ipc_string(attr, result->message, sizeof(result->message));
