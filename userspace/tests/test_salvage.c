@@ -715,6 +715,36 @@ static void deduplication(unsigned int log_format, unsigned int holes)
 	       "after missing slots, each client's value is delivered once or listed");
 }
 
+/* Slot 3 is missing.  The last two values were reordered, so the first copy of 7 was a no-op. */
+static void ordered_stream(bool client)
+{
+	static const unsigned int sequences[] = { 1, 2, 3, 4, 5, 7, 6, 7 };
+	struct paxos_config config = { .members = 1, .member[0] = { .node = 1, .voter = true } };
+	struct rescue *rescue = rescue_new(1ull << 40);
+	static struct paxos_table table;
+	unsigned int delivered = 0;
+	u64 first;
+
+	paxos_table_first(&table, &config);
+	table.log_format = PAXOS_LOG_FORMAT;
+	for (size_t i = 0; i < ARRAY_SIZE(sequences); i++) {
+		struct paxos_entry entry = {
+			.type = i == 2 ? PAXOS_ENTRY_NOOP : PAXOS_ENTRY_VALUE,
+			.ordered = i != 2,
+			.id = { .origin = 1, .client = client, .incarnation = 1, .nonce = !client,
+				.sequence = sequences[i] },
+		};
+
+		if (i == 2)
+			rescue_skip(rescue);
+		rescue_order(rescue, &table, &entry);
+		if (paxos_table_apply(&table, &entry, &first) == PAXOS_ENTRY_VALUE)
+			delivered = 10 * delivered + sequences[i];
+	}
+	rescue_free(rescue);
+	tap_ok(delivered == 124567, "a stream keeps its values and their order after a missing slot");
+}
+
 static void single_copies(void)
 {
 	struct node *leader, *follower, *absent;
@@ -1116,6 +1146,8 @@ int main(int argc, char **argv)
 	evicted_clients();
 	deduplication(1, 50);
 	deduplication(PAXOS_LOG_FORMAT, 50);
+	ordered_stream(false);
+	ordered_stream(true);
 	diverging_tables();
 	single_copies();
 	one_copy_and_one_witness();

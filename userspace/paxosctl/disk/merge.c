@@ -381,6 +381,7 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 	run->diverged |= verdict != VERDICT_CHOSEN;
 	if (!run->diverged)
 		merge->identical = slot;
+	rescue_order(run->rescue, &run->table, &entry);
 	paxos_table_apply(&run->table, &entry, &first);
 	if (verdict == VERDICT_MISSING)
 		ballot = PAXOS_LOST_BALLOT;
@@ -460,6 +461,7 @@ static int load_table(struct run *run)
 		run->table.slot = trim;
 		run->table.log_format = merge->version;
 		run->doubtful = trim + 1;
+		rescue_skip(run->rescue);
 		run->diverged = true;
 	}
 	merge->trim = port_max(trim, run->table.slot);

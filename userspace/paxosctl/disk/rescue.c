@@ -17,6 +17,10 @@
  * The table may later accept such an origin or client as a new one, without the deliveries that
  * were made for it here.  Its values therefore keep being judged here.
  *
+ * An ordered value would become a no-op if a predecessor is in a missing slot, and so would the rest
+ * of its stream.  It is therefore written without its order, if enough slots are missing to have
+ * held the absent predecessors.  Any other early value was a no-op in the old log too.
+ *
  * The memory use is proportional to the number of slots.  This runs in merge_run(), without I/O.
  */
 #include <assert.h>
@@ -42,12 +46,21 @@ struct digest {
 	uint64_t client;
 };
 
+/* The newest delivered ordered value of a client, or of a node's session. */
+struct stream {
+	uint64_t proposer;
+	uint64_t sequence;
+	uint64_t missing;		/* the number of missing slots before it */
+};
+
 struct rescue {
 	uint64_t client;		/* the id under which values are kept */
 	struct paxos_dedup stranger[STRANGERS_MAX];	/* origins whose admission is lost */
 	unsigned int strangers;
 	void *clients;			/* tsearch() tree of struct client, never evicted */
 	void *digests;			/* tsearch() tree of struct digest */
+	void *streams;			/* tsearch() tree of struct stream */
+	uint64_t missing;		/* slots so far */
 	uint64_t unseen;		/* slots whose clients only the old table has */
 	uint64_t copied;		/* @clients has the table's deliveries through this slot */
 	struct paxos_table scratch;	/* lets the core judge one element of @clients */
@@ -71,15 +84,17 @@ void rescue_free(struct rescue *rescue)
 {
 	tdestroy(rescue->clients, free);
 	tdestroy(rescue->digests, free);
+	tdestroy(rescue->streams, free);
 	free(rescue);
 }
 
 void rescue_skip(struct rescue *rescue)
 {
+	rescue->missing++;
 	rescue->unseen++;
 }
 
-/* The key is the first field of struct client and of struct digest. */
+/* The key is the first field of struct client, struct digest and struct stream. */
 static int compare_keys(const void *a, const void *b)
 {
 	uint64_t one = *(const uint64_t *)a, other = *(const uint64_t *)b;
@@ -250,5 +265,39 @@ bool rescue_entry(struct rescue *rescue, const struct paxos_table *table, struct
 		return novelty == NOVELTY_DUPLICATE && discarded;
 	if (id->client && is_repetition(rescue, entry, client && client->doubtful))
 		return false;
+	entry->ordered &= !discarded;
 	return !discarded || assign_id(rescue, table, id);
+}
+
+/* Could the slots that went missing since the newest value of @stream hold all that precedes @id? */
+static bool gap_is_lost(const struct rescue *rescue, const struct paxos_table *table,
+			const struct stream *stream, struct paxos_proposal_id id)
+{
+	uint64_t absent = 0, missing = rescue->missing - stream->missing;
+	u64 first;
+
+	if (!stream->sequence)
+		return missing;
+	while (--id.sequence > stream->sequence && absent <= missing)
+		absent += !paxos_table_delivered(table, &id, &first);
+	return absent <= missing;
+}
+
+void rescue_order(struct rescue *rescue, const struct paxos_table *table, struct paxos_entry *entry)
+{
+	const struct paxos_proposal_id *id = &entry->id;
+	struct stream *stream;
+	u64 first;
+
+	if (!entry->ordered || paxos_table_delivered(table, id, &first))
+		return;
+	stream = find_or_add(&rescue->streams, id->client ? id->incarnation : id->nonce,
+			     sizeof(*stream));
+	if (paxos_table_is_early(table, entry)) {
+		if (!gap_is_lost(rescue, table, stream, *id))
+			return;
+		entry->ordered = false;
+	}
+	stream->sequence = port_max(stream->sequence, (uint64_t)id->sequence);
+	stream->missing = rescue->missing;
 }

@@ -19,5 +19,11 @@ void rescue_skip(struct rescue *rescue);
  */
 bool rescue_entry(struct rescue *rescue, const struct paxos_table *table,
 		  struct paxos_entry *entry);
+/*
+ * Must be called for each entry, after rescue_entry() and before @table applies it.  It removes the
+ * order of an entry whose predecessors are in missing slots.
+ */
+void rescue_order(struct rescue *rescue, const struct paxos_table *table,
+		  struct paxos_entry *entry);
 
 #endif
