@@ -25,6 +25,7 @@ static const struct word {
 	{ "states", &budget.states, 1, 1000000000 },
 	{ "lazy", &budget.lazy, 0, 1 },
 	{ "forward", &budget.forward, 0, 1 },
+	{ "ordered", &budget.ordered, 0, 1 },
 	{ "broadcast", &budget.broadcast, 0, 1 },
 	{ "old", &budget.old, 0, 1 },
 	{ "relay", &budget.relay, 0, 1 },

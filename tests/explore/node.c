@@ -301,6 +301,7 @@ static bool propose(enum event_kind kind)
 		.value = { .data = intern_bytes(value, sizeof(value)), .length = sizeof(value) },
 		.client = kind == EVENT_CLIENT ? CLIENT : 0,
 		.sequence = kind == EVENT_CLIENT,
+		.ordered = budget.ordered,
 	});
 }
 

@@ -53,6 +53,23 @@ static bool cancels(const struct paxos_entry *earlier, const struct paxos_entry 
 	       earlier->id.incarnation > entry->id.incarnation;
 }
 
+static bool takes_effect(const struct world *world, u32 slot);
+
+/* Rule 8: is the entry of @slot ordered, and chosen before its predecessor took effect? */
+static bool is_early(const struct world *world, u32 slot)
+{
+	const struct paxos_entry *entry = entry_at(world->chosen[slot]);
+	struct paxos_proposal_id before = entry->id;
+
+	if (!entry->ordered || !--before.sequence)
+		return false;
+	for (u32 i = 1; i < slot; i++)
+		if (paxos_id_equal(&entry_at(world->chosen[i])->id, &before) &&
+		    takes_effect(world, i))
+			return false;
+	return true;
+}
+
 /*
  * Must the entry of @slot be delivered as a value or a change?  The slots through it are chosen.
  * All changes replace the initial configuration, so only one takes effect.
@@ -63,12 +80,12 @@ static bool takes_effect(const struct world *world, u32 slot)
 
 	for (u32 i = 1; i < slot; i++) {
 		earlier = entry_at(world->chosen[i]);
-		if (cancels(earlier, entry) ||
+		if ((cancels(earlier, entry) && !is_early(world, i)) ||
 		    (entry->type == PAXOS_ENTRY_CONFIG && earlier->type == PAXOS_ENTRY_CONFIG &&
 		     takes_effect(world, i)))
 			return false;
 	}
-	return is_proposal(entry);
+	return is_proposal(entry) && !is_early(world, slot);
 }
 
 /* The first slot that is not chosen. */

@@ -113,7 +113,7 @@ static int usage(void)
 	return 2;
 }
 
-static bool name_parts(char *names, u64 *mask)
+static bool name_parts(char *names, part_mask *mask)
 {
 	char *name;
 	u32 i;
@@ -125,7 +125,7 @@ static bool name_parts(char *names, u64 *mask)
 			optarg = name;
 			return false;
 		}
-		*mask |= 1ull << i;
+		*mask |= (part_mask)1 << i;
 	}
 	return true;
 }

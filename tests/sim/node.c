@@ -385,6 +385,8 @@ static bool offer_value(struct node *node, u64 number)
 		.value = { .buf = buf, .data = buf->data, .length = buf->length },
 		.client = value->client,
 		.sequence = value->sequence,
+		.producer = value->producer,
+		.ordered = node->sim->model.call[number - 1].ordered,
 	};
 	bool taken = node_step(node, &event);
 

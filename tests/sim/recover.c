@@ -112,7 +112,7 @@ static bool recovered(struct sim *sim)
 
 	if (sim_change_is_complete(sim))
 		retire_removed(sim);
-	if (pending(sim) || !clients_idle(sim))
+	if (pending(sim) || !clients_idle(sim) || streams_backlog(sim))
 		return false;
 	for (i = 0; i < sim->nodes; i++)
 		if (members >> i & 1 && !node_recovered(sim, sim->node[i]))

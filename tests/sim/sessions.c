@@ -42,7 +42,7 @@ void clients_begin(struct sim *sim)
 }
 
 /* Any node; when all is well again, a member that can answer. */
-static struct node *whom(struct sim *sim)
+struct node *clients_pick_node(struct sim *sim)
 {
 	u32 at = sim_below(sim, sim->nodes), i;
 	struct node *node;
@@ -59,7 +59,7 @@ static struct node *whom(struct sim *sim)
 
 static u64 try(struct sim *sim, u64 value)
 {
-	struct node *node = whom(sim);
+	struct node *node = clients_pick_node(sim);
 	u64 patience_us = sim_scaled(sim, sim->config.give_up_us / 10, sim->config.give_up_us);
 	u64 number;
 
@@ -184,12 +184,12 @@ void clients_healed(struct sim *sim)
 u64 clients_backlog(const struct sim *sim)
 {
 	const struct value *value;
-	u64 bytes = 0;
+	u64 bytes = streams_backlog(sim);
 	u32 i, k;
 
 	/* The lock simulator starts no clients. */
 	if (!sim->client)
-		return 0;
+		return bytes;
 	for (i = 0; i < sim->config.clients; i++) {
 		for (k = 0; k < OPEN_MAX; k++) {
 			if (!sim->client[i].open[k])

@@ -25,6 +25,7 @@
  *	incidents.c	scripted operational incidents
  *	upgrade.c	older modules, and finalizing an upgrade
  *	sessions.c	proposals of clients that try again elsewhere
+ *	streams.c	producers of ordered values
  *	admin.c		barriers, trims, snapshots, transfers, changes of the members
  *	check/		the safety checks; README.md lists them
  *	trace.c		what happened, readable
@@ -144,6 +145,7 @@ struct config {
 	u64 think_us;			/* from a client's answer to its next proposal */
 	u32 impatient_ppm;		/* it retries though it may still be answered */
 	u32 muddle_ppm;			/* it leaves sequences out, or uses one for two values */
+	bool streams;			/* there are producers of ordered values */
 	u64 barrier_us;			/* from one to the next, on average; 0: none */
 	u64 trim_us;
 	u64 transfer_us;
@@ -190,7 +192,8 @@ struct part {
 };
 
 extern const struct part parts[];	/* the last has no name */
-extern u64 parts_off, parts_on;		/* masks: switched so, whatever seeds draw */
+typedef unsigned __int128 part_mask;
+extern part_mask parts_off, parts_on;	/* switched so, whatever seeds draw */
 
 void config_draw(struct sim *sim);
 
@@ -261,7 +264,10 @@ extern struct limits limits;
 	F(FULL,		"rings full")			\
 	F(WIDE,		"votes in a wide pipeline")	\
 	F(TABLE_AGAIN,	"tables written again")		\
-	F(RENEWED,	"journals restarted")
+	F(RENEWED,	"journals restarted")		\
+	F(ORDERED,	"ordered values delivered")	\
+	F(EARLY,	"chosen too early")		\
+	F(GAP,		"refused after a gap")
 
 #define NAME(kind, name)	FAULT_##kind,
 enum fault_kind { FAULTS(NAME) FAULT_KINDS };
@@ -284,6 +290,7 @@ enum happening_kind {
 	HAPPENS_PROPOSE,
 	HAPPENS_GIVE_UP,
 	HAPPENS_CLIENT,
+	HAPPENS_STREAM,
 	HAPPENS_BARRIER,
 	HAPPENS_TRIM,
 	HAPPENS_SNAPSHOT,
@@ -716,7 +723,8 @@ enum call_state {
 /* What somebody asked of a node, and waits for; its number, from 1, is the cookie. */
 struct call {
 	u8 kind, state;
-	u8 why;				/* enum paxos_why, from the answer to a command */
+	u8 why;				/* enum paxos_why, from the answer */
+	bool ordered;			/* CALL_VALUE */
 	u64 delivered;			/* by its node when the call was made */
 	u32 node, life;
 	u64 value;			/* CALL_VALUE: number of it */
@@ -732,6 +740,9 @@ struct value {
 	u32 calls;			/* that may have left the node they were given to */
 	u16 pending[NODES_MAX];		/* calls that wait for it, by node */
 	u64 client, sequence;		/* 0: of no client */
+	struct stream *stream;		/* NULL: it belongs to none */
+	struct paxos_producer *producer;	/* of a stream without a client */
+	u64 after;			/* the stream's previous value; 0: none */
 	u64 slot;			/* delivered there; 0: nowhere */
 };
 
@@ -810,6 +821,7 @@ struct model {
 	struct client_model *client;
 	u32 clients, live_clients;
 	u64 rules, evictions;		/* of the log, by now */
+	u64 ordered_from;		/* slot in which the log got ordered entries; 0: none */
 	u64 raised;			/* slot in which the log left format 1 */
 	struct paxos_table *table;	/* by the core's own table.c, at some slot */
 };
@@ -872,6 +884,11 @@ void inside_check_table(struct node *node);
 
 struct client;
 
+void streams_begin(struct sim *sim);
+void streams_next(struct sim *sim, u32 index);
+void streams_answered(struct sim *sim, u64 number);
+u64 streams_backlog(const struct sim *sim);
+struct node *clients_pick_node(struct sim *sim);
 void clients_begin(struct sim *sim);
 void clients_next(struct sim *sim, u32 index);
 void clients_answered(struct sim *sim, u64 number);
@@ -927,6 +944,7 @@ struct sim {
 	struct network network;
 	struct model model;
 	struct client *client;
+	struct stream *stream;
 	u32 nodes;			/* so far */
 	struct node *node[NODES_MAX];
 	struct paxos_effects fx;	/* shared: it is empty between calls */

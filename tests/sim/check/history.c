@@ -153,6 +153,18 @@ static bool origin_delivers(struct sim *sim, const struct paxos_proposal_id *id)
 	return true;
 }
 
+/* Were all lower sequence numbers of @id's incarnation delivered? */
+static bool origin_is_ready(struct sim *sim, const struct paxos_proposal_id *id)
+{
+	const struct session_model *s = &sim->model.session[id->origin - 1];
+	u64 i;
+
+	for (i = 1; i < id->sequence; i++)
+		if (id->incarnation != s->incarnation || i >= s->room || !s->seen[i])
+			return false;
+	return true;
+}
+
 /* ---- clients: the number is part of the id ---- */
 
 #define CLIENT_BITS	16u
@@ -224,6 +236,8 @@ static void raise_rules(struct sim *sim, u64 slot, u64 rules)
 		model->raised = slot;
 		model->evictions = 0;
 	}
+	if (model->rules < PAXOS_LOG_FORMAT_ORDER && rules >= PAXOS_LOG_FORMAT_ORDER)
+		model->ordered_from = slot;
 	model->rules = rules;
 }
 
@@ -266,6 +280,19 @@ static bool client_delivers(struct sim *sim, u64 slot, const struct paxos_propos
 	return true;
 }
 
+/* May an ordered entry with @id be delivered now?  An evicted client can only begin again. */
+static bool is_in_order(struct sim *sim, u64 slot, const struct paxos_proposal_id *id)
+{
+	const struct client_model *c;
+
+	if (!sim->model.ordered_from)
+		sim_fail(sim, "upgrade: slot %llu is ordered before the log supports that", (ull)slot);
+	if (!id->client)
+		return origin_is_ready(sim, id);
+	c = &sim->model.client[id->incarnation & ((1u << CLIENT_BITS) - 1)];
+	return id->sequence <= (c->live ? c->newest : 0) + 1;
+}
+
 /* The entry of the next slot: as what is it to be delivered? */
 u8 history_apply(struct sim *sim, u64 slot, const struct paxos_entry *entry, u8 type)
 {
@@ -280,6 +307,10 @@ u8 history_apply(struct sim *sim, u64 slot, const struct paxos_entry *entry, u8 
 	if (!id->origin || id->origin > NODES_MAX || !sim->node[id->origin - 1])
 		sim_fail(sim, "validity: slot %llu is of node %u, which never was", (ull)slot,
 			 id->origin);
+	if (entry->ordered && !is_in_order(sim, slot, id)) {
+		fault_did(FAULT_EARLY);
+		return PAXOS_ENTRY_NOOP;
+	}
 	if (!(id->client ? client_delivers(sim, slot, id, type) : origin_delivers(sim, id)))
 		return PAXOS_ENTRY_NOOP;
 	if (entry->type == PAXOS_ENTRY_CONFIG && !change(sim, slot, entry))

@@ -22,6 +22,8 @@ const char *inside_busy(const struct node *node)
 	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
 		if (r->pending.client[i].entry.type)
 			return "clients' proposals";
+	if (r->pending.order.first || r->pending.order.last || r->pending.order.early)
+		return "the list of ordered proposals";
 	for (i = 0; i < PAXOS_BARRIERS_MAX; i++)
 		if (r->barriers.pool[i].number && r->barriers.pool[i].from == r->self)
 			return "barriers";

@@ -59,7 +59,7 @@ u64 model_key(const struct paxos_entry *entry)
 	key = random_next(&key) ^ entry->id.incarnation;
 	key = random_next(&key) ^ entry->id.nonce;
 	key = random_next(&key) ^ entry->id.sequence;
-	key = random_next(&key) ^ entry->id.client;
+	key = random_next(&key) ^ paxos_entry_flags(entry);
 	key = random_next(&key) ^ entry->value.length;
 	key = random_next(&key) ^ word;
 	return random_next(&key) | 1;

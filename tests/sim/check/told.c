@@ -113,6 +113,11 @@ static void deliver_value(struct sim *sim, const struct slot_model *at, u64 slot
 			 (ull)number, (ull)value->slot, (ull)slot);
 	if (!value->calls)
 		sim_fail(sim, "rule 11: value %llu was withdrawn, and is delivered", (ull)number);
+	if (value->after && !sim->model.value[value->after - 1].slot)
+		sim_fail(sim, "order: value %llu is delivered before its predecessor %llu",
+			 (ull)number, (ull)value->after);
+	if (at->entry.ordered)
+		fault_did(FAULT_ORDERED);
 	value->slot = slot;
 }
 
@@ -136,11 +141,11 @@ static void deliver_first(struct sim *sim, struct slot_model *at, const struct p
 		at->entry.value.data = copy->data;
 	}
 	type = history_apply(sim, chosen->slot, &at->entry, at->type);
+	if (at->entry.type == PAXOS_ENTRY_VALUE)
+		deliver_value(sim, at, chosen->slot);
 	if (at->type != type)
 		sim_fail(sim, "rules 8, 13: slot %llu of n%u is delivered as type %u; it is %u",
 			 (ull)chosen->slot, at->entry.id.origin, at->type, type);
-	if (at->entry.type == PAXOS_ENTRY_VALUE)
-		deliver_value(sim, at, chosen->slot);
 	sim->model.top = chosen->slot;
 }
 
@@ -315,7 +320,9 @@ void model_end_call(struct sim *sim, u64 number, u8 state)
 	if (state == CALL_NEVER && !--value->calls && value->slot)
 		sim_fail(sim, "rule 11: value %llu is withdrawn, and was delivered",
 			 (ull)call->value);
-	if (value->client)
+	if (value->stream)
+		streams_answered(sim, number);
+	else if (value->client)
 		clients_answered(sim, number);
 }
 
@@ -367,10 +374,49 @@ static void value_stale(struct node *node, u64 number)
 	model_end_call(sim, number, CALL_REFUSED);
 }
 
+/* Handle the answers that only ordered proposals get.  Returns false for any other. */
+static bool answer_ordered(struct node *node, u64 number, const struct paxos_answer *answer)
+{
+	struct sim *sim = node->sim;
+	struct call *call = model_call_at(sim, number);
+	const struct value *value = &sim->model.value[call->value - 1];
+	const struct value *before = value->after ? &sim->model.value[value->after - 1] : NULL;
+	u8 state = CALL_NEVER;
+	bool true_answer;
+
+	switch (answer->why) {
+	case PAXOS_WHY_NOT_FINALIZED:
+		true_answer = !sim->model.ordered_from || sim->model.ordered_from > node->delivered;
+		break;
+	case PAXOS_WHY_GAP:
+		fault_did(FAULT_GAP);
+		true_answer = !value->client && before && !before->calls;
+		break;
+	case PAXOS_WHY_EARLY:
+		state = CALL_UNKNOWN;
+		true_answer = value->client && before;
+		break;
+	case PAXOS_WHY_DELIVERED:
+		state = CALL_CHOSEN;
+		true_answer = value->client && value->slot &&
+			      answer->slot >= value->sequence + PAXOS_CLIENT_WINDOW;
+		break;
+	default:
+		return false;
+	}
+	if (!true_answer || !call->ordered)
+		sim_fail(sim, "order: call %llu gets the false answer %u", (ull)number, answer->why);
+	call->why = answer->why;
+	model_end_call(sim, number, state);
+	return true;
+}
+
 static void answer_value(struct node *node, u64 number, const struct paxos_answer *answer)
 {
 	struct sim *sim = node->sim;
 
+	if (answer_ordered(node, number, answer))
+		return;
 	switch (answer->outcome) {
 	case PAXOS_OUTCOME_CHOSEN:
 		value_chosen(node, number, answer);
