@@ -231,6 +231,12 @@ bool ipc_propose_full(struct ipc *ipc, size_t length)
 	return false;
 }
 
+void ipc_propose_stream(struct ipc *ipc, uint64_t stream)
+{
+	(void)ipc;
+	(void)stream;
+}
+
 void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 {
 	(void)ipc;
@@ -378,7 +384,7 @@ static void test_wrong_lines(void)
 	is_wrong("propose kv x --client 0 --seq 1", "--client expects");
 	is_wrong("propose kv x --client 7 --seq 0", "--seq expects");
 	is_wrong("propose kv x y --client 7 --seq 1", "to a single value");
-	is_wrong("propose kv --lines --client 7 --seq 1", "to a single value");
+	is_wrong("propose kv --lines --client 7 --seq 1", "give only --client");
 	is_wrong("group add kv --device /d --listen 10.0.0.1:1 --mode fast", "multi or basic");
 	is_wrong("group add kv --device /d --listen 10.0.0.1:1 --learn all", "leader or broadcast");
 	is_wrong("group add kv --device /d --listen 10.0.0.1:1 --role boss", "voter or learner");

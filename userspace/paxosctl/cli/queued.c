@@ -66,6 +66,7 @@ int queued_status(int error)
 		return EXIT_DONE;
 	case ETIMEDOUT:
 	case EIO:
+	case ESHUTDOWN:
 		return EXIT_UNKNOWN;
 	case EHOSTUNREACH:
 	case ENOSPC:
@@ -112,7 +113,7 @@ static const char *error_text(int error)
 	case ENOSPC:
 		return "the journal is full until the log is trimmed";
 	case ESHUTDOWN:
-		return "the group was stopped before it replied";
+		return "the group was stopped before it replied: outcome unknown";
 	}
 	return strerror(error);
 }

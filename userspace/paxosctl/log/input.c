@@ -53,13 +53,15 @@ static enum input_next next_word(struct input *input, const void **value, size_t
 /* Bytes of the mark that some editors put before the first line. */
 static size_t mark_length(const struct input *input, const char *line, size_t length)
 {
-	return !input->number && length >= 3 && !memcmp(line, "\xef\xbb\xbf", 3) ? 3 : 0;
+	if (input->number || input->null)
+		return 0;
+	return length >= 3 && !memcmp(line, "\xef\xbb\xbf", 3) ? 3 : 0;
 }
 
 /* What others take for lines, and would be one value here; @last: no newline ends it. */
 static const char *find_wrong(const struct input *input, const char *line, size_t length, bool last)
 {
-	if (input->number)
+	if (input->number || input->null)
 		return NULL;
 	if (length >= 2 && (!memcmp(line, "\xff\xfe", 2) || !memcmp(line, "\xfe\xff", 2)))
 		return "are UTF-16: convert them to UTF-8";
@@ -79,7 +81,8 @@ static bool has_only_empty_lines(const struct input *input)
 
 static enum input_next next_line(struct input *input, const void **value, size_t *length)
 {
-	char *newline = memchr(input->bytes + input->scanned, '\n', input->end - input->scanned);
+	char *newline = memchr(input->bytes + input->scanned, input->null ? '\0' : '\n',
+			       input->end - input->scanned);
 	size_t taken, mark;
 	char *line;
 
@@ -90,7 +93,7 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 	if (!newline && input->start == input->end)
 		return INPUT_END;
 	/* Empty lines after the last value are not values. */
-	if (newline && input->number && has_only_empty_lines(input))
+	if (newline && input->number && !input->null && has_only_empty_lines(input))
 		return input->ended ? INPUT_END : INPUT_WAIT;
 	input->cut = !newline && !input->ended;
 	if (newline) {
@@ -106,7 +109,7 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 		input->error = EILSEQ;
 		return INPUT_END;
 	}
-	if (newline && *length && newline[-1] == '\r')
+	if (newline && *length && !input->null && newline[-1] == '\r')
 		--*length;
 	mark = mark_length(input, line, *length);
 	*length -= mark;

@@ -17,6 +17,7 @@ struct input {
 	 */
 	int fd;
 	bool lines;
+	bool null;		/* the lines end in NUL, and each other byte is kept */
 
 	uint64_t number;	/* values given out so far */
 	char *bytes;		/* read and not yet given out: [start, end) */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * What became of a proposal that was not chosen, or not known to be: what that is
- * called, for whoever proposes.
+ * The meaning of each result of a proposal: its outcome, exit status and message.
+ * tests/static/outcomes checks that the headers and raw-log.md agree with this table.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -9,39 +9,60 @@
 
 #include "outcome.h"
 #include "../cli/output.h"
-#include "../cli/queued.h"
+
+#define MAY_BE_CHOSEN "outcome unknown, the value may still be chosen"
+
+static const struct result {
+	int error;
+	enum outcome outcome;
+	const char *text;
+} results[] = {
+	{ 0, OUTCOME_CHOSEN, "the value is chosen" },
+	{ EALREADY, OUTCOME_CHOSEN, "the value was chosen earlier" },
+	{ EHOSTUNREACH, OUTCOME_NEVER, "no quorum: the value was never sent and is withdrawn" },
+	{ ENOSPC, OUTCOME_NEVER, "the journal is full until the log is trimmed" },
+	{ ECANCELED, OUTCOME_NEVER, "the previous value was not sent, so this one is withdrawn" },
+	{ EOPNOTSUPP, OUTCOME_NEVER,
+	  "this log cannot keep values in order until paxosctl upgrade finalize has run" },
+	{ ETIMEDOUT, OUTCOME_UNKNOWN, MAY_BE_CHOSEN },
+	{ ESHUTDOWN, OUTCOME_UNKNOWN, "the group was stopped before it replied: " MAY_BE_CHOSEN },
+	{ EIO, OUTCOME_UNKNOWN, "this node is suspended: " MAY_BE_CHOSEN },
+	{ ESTALE, OUTCOME_UNKNOWN,
+	  "the client's sequence number is too old, or the client was evicted: outcome unknown, the value may have been chosen" },
+	{ ENOLINK, OUTCOME_UNKNOWN,
+	  "the client's previous value is not in the log: " MAY_BE_CHOSEN },
+};
+
+static struct result find_result(int error)
+{
+	for (size_t i = 0; i < sizeof(results) / sizeof(*results); i++)
+		if (results[i].error == error)
+			return results[i];
+	return (struct result) { error, OUTCOME_UNKNOWN, strerror(error) };
+}
+
+enum outcome outcome_of(int error)
+{
+	return find_result(error).outcome;
+}
 
 int outcome_status(int error)
 {
-	return error == ESTALE ? EXIT_UNKNOWN : queued_status(error);
+	static const int status[] = {
+		[OUTCOME_CHOSEN] = EXIT_DONE,
+		[OUTCOME_NEVER] = EXIT_UNHEALTHY,
+		[OUTCOME_UNKNOWN] = EXIT_UNKNOWN,
+	};
+
+	return status[outcome_of(error)];
 }
 
 void outcome_text(int error, uint32_t timeout_ms, char *text, size_t size)
 {
-	const char *known = strerror(error);
+	char late[48] = "";
 
-	switch (error) {
-	case ETIMEDOUT:
-		snprintf(text, size,
-			 "timed out after %.*f s: outcome unknown, the value may still be chosen",
-			 timeout_ms < 100 ? 3 : 1, timeout_ms / 1000.0);
-		return;
-	case EHOSTUNREACH:
-		known = "no quorum: the value was never sent and is withdrawn";
-		break;
-	case ENOSPC:
-		known = "the journal is full until the log is trimmed";
-		break;
-	case EIO:
-		known = "this node is suspended: outcome unknown, the value may still be chosen";
-		break;
-	case ESTALE:
-		known = "the client's sequence number is too old: "
-			"outcome unknown, the value may have been chosen";
-		break;
-	case ESHUTDOWN:
-		known = "the group was stopped before it replied";
-		break;
-	}
-	snprintf(text, size, "%s", known);
+	if (error == ETIMEDOUT)
+		snprintf(late, sizeof(late), "timed out after %.*f s: ", timeout_ms < 100 ? 3 : 1,
+			 timeout_ms / 1000.0);
+	snprintf(text, size, "%s%s", late, find_result(error).text);
 }

@@ -5,7 +5,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Exit status, and text, of a proposal that came to positive errno @error. */
+enum outcome { OUTCOME_CHOSEN, OUTCOME_NEVER, OUTCOME_UNKNOWN };
+
+/* For a proposal whose result was the positive errno @error, or 0. */
+enum outcome outcome_of(int error);
 int outcome_status(int error);
 void outcome_text(int error, uint32_t timeout_ms, char *text, size_t size);
 

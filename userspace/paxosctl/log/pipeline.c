@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "../cli/output.h"
+#include "outcome.h"
 #include "pipeline.h"
 
 #define GRACE_MS 5000		/* beyond a proposal's timeout, for the kernel's answer */
@@ -33,7 +34,7 @@ static void answer(struct pipeline *pipeline, struct flight *flight, int error)
 	flight->answered = true;
 	flight->error = error;
 	flight->latency_us = now_us() - flight->sent_us;
-	if (error)
+	if (flight->refused || outcome_of(error) != OUTCOME_CHOSEN)
 		pipeline->stop = true;
 }
 
@@ -51,6 +52,7 @@ static void on_result(void *context, const struct ipc_result *result)
 		return;
 	flight->slot = result->slot;
 	flight->ballot = result->ballot;
+	flight->newest = result->newest;
 	pipeline->heard_us = now_us();
 	/* Module 0.1.0 reports a retry as withdrawn, although an earlier attempt may be chosen. */
 	answer(pipeline, flight,
@@ -103,7 +105,16 @@ static bool refuse_value(struct pipeline *pipeline, size_t length)
 
 static bool may_send(const struct pipeline *pipeline)
 {
-	return !pipeline->stop && pipeline->tail - pipeline->head < PAXOS_INFLIGHT_MAX;
+	return !pipeline->stop &&
+	       pipeline->tail - pipeline->head < (pipeline->singly ? 1 : PAXOS_INFLIGHT_MAX);
+}
+
+/* The sequence number of the value that was taken last. */
+static uint64_t sequence_of_last(const struct pipeline *pipeline)
+{
+	if (pipeline->client)
+		return pipeline->sequence ?: pipeline->input->number;
+	return pipeline->ordered ? pipeline->tail - pipeline->stream : 0;
 }
 
 /* Takes the next value in: true if it is in the message now. */
@@ -128,8 +139,11 @@ static bool add_value(struct pipeline *pipeline, const void *value, size_t lengt
 		.cookie = cookie,
 		.timeout_ms = pipeline->timeout_ms,
 		.client = pipeline->client,
-		.sequence = pipeline->sequence,
+		.sequence = sequence_of_last(pipeline),
+		.ordered = pipeline->ordered && pipeline->client,
 	});
+	pipeline->value = value;
+	pipeline->length = length;
 	return true;
 }
 
@@ -146,11 +160,17 @@ static int send_message(struct pipeline *pipeline, enum input_next *next)
 	error = ipc_propose_begin(pipeline->ipc, pipeline->group, IPC_PROPOSE_BYTES);
 	if (error)
 		return error;
+	/* All earlier values are chosen, so begin a new stream: the group may have restarted. */
+	if (pipeline->head == pipeline->tail)
+		pipeline->stream = pipeline->tail;
+	if (pipeline->ordered && !pipeline->client)
+		ipc_propose_stream(pipeline->ipc, pipeline->base + pipeline->stream);
 	while (may_send(pipeline) && !ipc_propose_full(pipeline->ipc, IPC_VALUE_MAX)) {
 		*next = input_next(pipeline->input, &value, &length);
 		if (*next != INPUT_VALUE)
 			break;
-		added += add_value(pipeline, value, length);
+		if (pipeline->input->number > pipeline->skip_through)
+			added += add_value(pipeline, value, length);
 	}
 	if (!added)
 		return 0;
@@ -253,6 +273,7 @@ int pipeline_run(struct pipeline *pipeline)
 		take_done(pipeline);
 		if (pipeline->stop && pipeline->head == pipeline->tail)
 			return 0;
+		fflush(stdout);
 		error = wait_for_something(pipeline, wait && !pipeline->stop);
 		if (!error)
 			error = hear(pipeline);

@@ -18,8 +18,15 @@ struct flight {
 	int error;		/* positive errno */
 	uint64_t slot;
 	uint64_t ballot;
+	uint64_t newest;	/* see struct ipc_result */
 	uint64_t latency_us;
 };
+
+/* Was the chosen value a client's retry, which needed no slot of its own? */
+static inline bool flight_is_duplicate(const struct flight *flight)
+{
+	return !flight->ballot;
+}
 
 /*
  * Many proposals in flight, in order.  pipeline_run() returns when all of the
@@ -31,7 +38,10 @@ struct pipeline {
 	struct input *input;
 	uint32_t timeout_ms;
 	uint64_t client;	/* whose proposal this is; 0: nobody's in particular */
-	uint64_t sequence;
+	uint64_t sequence;	/* of @client; 0: each value's number */
+	bool ordered;		/* ask the kernel to keep the values in order */
+	bool singly;		/* keep only one in flight; done() may then use @value */
+	uint64_t skip_through;	/* do not propose the values through this number */
 	void *context;
 	/* Each answered proposal, in the order of the input. */
 	void (*done)(void *context, const struct flight *flight);
@@ -40,6 +50,9 @@ struct pipeline {
 	uint64_t head;		/* oldest not given to done() */
 	uint64_t tail;		/* next to be sent */
 	uint64_t base;		/* cookie of value 0 */
+	uint64_t stream;	/* the first flight of the current stream, without @client */
+	const void *value;	/* the last one that was sent */
+	size_t length;
 	uint64_t heard_us;
 	bool stop;		/* send nothing more */
 	char refusal[PAXOS_MESSAGE_TEXT_MAX + 64];	/* why a request was refused */

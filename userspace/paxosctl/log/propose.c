@@ -18,10 +18,12 @@
 #include "pipeline.h"
 #include "../cli/queued.h"
 #include "../cli/text.h"
+#include "stream.h"
 
 struct propose {
 	struct pipeline pipeline;
 	struct input input;
+	struct stream stream;
 	struct progress progress;
 	const char *path;
 	bool rows;		/* a row per value, else a summary */
@@ -30,8 +32,15 @@ struct propose {
 	uint64_t chosen;
 	uint64_t first_slot;
 	uint64_t last_slot;
+	uint64_t prefix;	/* the values through this number are known to be chosen */
+	uint64_t possible;	/* none after this one can be chosen */
 	struct flight failed;	/* the first that was not chosen */
 };
+
+static enum outcome flight_outcome(const struct flight *flight)
+{
+	return flight->refused ? OUTCOME_NEVER : outcome_of(flight->error);
+}
 
 static int failure_status(const struct flight *flight)
 {
@@ -55,7 +64,8 @@ static void print_failed_row(struct propose *propose, const struct flight *fligh
 	if (!settings.json || !propose->many)
 		return;
 	failure_text(propose, flight, text, sizeof(text));
-	json = json_pack("{s:o}", "error", error_json(failure_status(flight), text));
+	json = json_pack("{s:o,s:s}", "error", error_json(failure_status(flight), text),
+			 "outcome", flight_outcome(flight) == OUTCOME_NEVER ? "never" : "unknown");
 	if (propose->input.lines)
 		json_object_set_new(json, "line", json_integer(flight->number));
 	print_json(json);
@@ -77,8 +87,9 @@ static void print_row(struct propose *propose, const struct flight *flight)
 	} else if (settings.brief) {
 		printf("%" PRIu64 "\n", flight->slot);
 	} else {
-		printf("slot %" PRIu64 "  ballot %s  %" PRIu64 ".%03u ms\n", flight->slot, ballot,
-		       flight->latency_us / 1000, (unsigned int)(flight->latency_us % 1000));
+		printf("slot %" PRIu64 "  ballot %s  %" PRIu64 ".%03u ms%s\n", flight->slot, ballot,
+		       flight->latency_us / 1000, (unsigned int)(flight->latency_us % 1000),
+		       flight_is_duplicate(flight) ? "  duplicate" : "");
 	}
 }
 
@@ -92,14 +103,26 @@ static uint64_t rate(const struct propose *propose)
 static void on_done(void *context, const struct flight *flight)
 {
 	struct propose *propose = context;
+	enum outcome outcome = flight_outcome(flight);
 	char note[64];
 
-	if (flight->error) {
+	if (stream_skips(&propose->stream, &propose->pipeline, flight)) {
+		propose->prefix = propose->stream.skipped;
+		return;
+	}
+	if (outcome != OUTCOME_NEVER)
+		propose->possible = flight->number;
+	if (outcome != OUTCOME_CHOSEN) {
 		if (!propose->failed.error)
 			propose->failed = *flight;
 		print_failed_row(propose, flight);
 		return;
 	}
+	if (propose->pipeline.ordered || !propose->failed.error)
+		propose->prefix = flight->number;
+	/* A concurrent run of this client has overtaken this one, so the slot is unknown. */
+	if (flight->error)
+		return;
 	propose->last_slot = flight->slot;
 	if (!propose->chosen++)
 		propose->first_slot = flight->slot;
@@ -110,20 +133,60 @@ static void on_done(void *context, const struct flight *flight)
 	progress_update(&propose->progress, propose->input.consumed, note);
 }
 
+/*
+ * Report the failure @text, and how much of the input is in the log.  The exit status is @code
+ * only if the rest of the input can safely be proposed again.
+ */
+static int fail_input(const struct propose *propose, int code, const char *text)
+{
+	const char *noun = propose->input.lines ? "lines" : "values";
+	char rest[96] = "no others";
+
+	if (propose->possible > propose->prefix) {
+		code = EXIT_UNKNOWN;
+		snprintf(rest, sizeof(rest), propose->pipeline.ordered ?
+			 "up to %" PRIu64 " more may follow them in order" :
+			 "any of the next %" PRIu64 " may be", propose->possible - propose->prefix);
+	}
+	if (!propose->many)
+		return fail(code, "%s", text);
+	/* Another run with this client id may have added more. */
+	if (propose->pipeline.client)
+		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, and a repeated run skips them",
+			    text, propose->prefix);
+	return fail(code, "%s; the first %" PRIu64 " %s are chosen, and %s", text, propose->prefix,
+		    noun, rest);
+}
+
+/* The connection to the module has failed, so the values in flight get no answer. */
+static int report_broken(struct propose *propose, int error)
+{
+	const struct pipeline *pipeline = &propose->pipeline;
+
+	if (pipeline->head < pipeline->tail)
+		propose->possible = propose->input.number;
+	return fail_input(propose, ipc_exit_status(error), ipc_error_text(pipeline->ipc, error));
+}
+
 static int report(struct propose *propose)
 {
 	char text[256], reason[STATUS_REASON_MAX] = "", which[64] = "";
+	char message[sizeof(which) + sizeof(text) + sizeof(reason)];
 	const struct flight *failed = &propose->failed;
 
 	if (propose->input.error == EILSEQ)
 		return fail(EXIT_USAGE,
 			    "the lines %s, or propose the file as one value, without --lines",
 			    propose->input.wrong);
-	if (propose->input.error)
-		return fail(EXIT_REFUSED, "cannot read the input: %s",
-			    strerror(propose->input.error));
+	if (propose->input.error) {
+		snprintf(text, sizeof(text), "cannot read the input: %s",
+			 strerror(propose->input.error));
+		return fail_input(propose, EXIT_REFUSED, text);
+	}
 	if (!failed->error) {
-		if (!propose->rows)
+		if (!propose->rows && !propose->chosen)
+			puts("0 values chosen");
+		else if (!propose->rows)
 			printf("%" PRIu64 " values chosen, slots %" PRIu64 "..%" PRIu64 ", %"
 			       PRIu64 "/s\n", propose->chosen, propose->first_slot,
 			       propose->last_slot, rate(propose));
@@ -135,14 +198,17 @@ static int report(struct propose *propose)
 	failure_text(propose, failed, text, sizeof(text));
 	if (!failed->refused)
 		status_reason(propose->pipeline.ipc, propose->pipeline.group, failed->error, reason);
-	return fail(failure_status(failed), "%s%s%s", which, text, reason);
+	snprintf(message, sizeof(message), "%s%s%s", which, text, reason);
+	return fail_input(propose, failure_status(failed), message);
 }
 
 static int propose_input(struct propose *propose)
 {
 	bool shown = !settings.json && !settings.brief && isatty(STDOUT_FILENO);
-	int error;
+	int error, code = propose->many ? stream_begin(&propose->stream, &propose->pipeline) : 0;
 
+	if (code)
+		return code;
 	propose->rows = !propose->input.lines || !shown;
 	propose->started_us = now_us();
 	progress_start(&propose->progress, "proposing", propose->input.total);
@@ -150,7 +216,9 @@ static int propose_input(struct propose *propose)
 		propose->progress.active = false;
 	error = pipeline_run(&propose->pipeline);
 	progress_end(&propose->progress);
-	return error ? ipc_fail(propose->pipeline.ipc, error) : report(propose);
+	if (error)
+		return report_broken(propose, error);
+	return stream_end(&propose->stream, &propose->pipeline) ?: report(propose);
 }
 
 static int open_input(struct propose *propose, const struct args *args, const char *path,
@@ -177,13 +245,18 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 		return fail(errno == ENOENT ? EXIT_MISSING : EXIT_USAGE, "cannot open %s: %s",
 			    path, strerror(errno));
 	input_file(&propose->input, fd, lines);
+	propose->input.null = args_has(args, "null");
 	propose->many = lines;
 	return EXIT_DONE;
 }
 
-/* A sequence number is that of one value. */
+/* A sequence number is that of one value.  Lines are numbered by their position. */
 static int check_client(const struct args *args, const struct propose *propose)
 {
+	if (propose->input.lines && !propose->pipeline.sequence)
+		return EXIT_DONE;
+	if (propose->input.lines)
+		return args_fail(args, "--seq applies to a single value: with --lines, give only --client");
 	if (!propose->pipeline.client != !propose->pipeline.sequence)
 		return args_fail(args, "--client and --seq must be used together");
 	if (propose->pipeline.client && propose->many)
@@ -208,7 +281,8 @@ static int check_lines(struct propose *propose)
 static const struct option_row propose_options[] = {
 	{ "file", "FILE", "propose the contents of FILE", AS_TEXT(path) },
 	{ "lines", .help = "propose each line of FILE or of standard input" },
-	{ "client", "ID", "identify the proposal, with --seq, so that a retry is safe",
+	{ "null", .letter = 'z', .help = "like --lines, but each value ends in a NUL byte" },
+	{ "client", "ID", "make a retry safe; needs --lines or --seq",
 	  AS_NUMBER(pipeline.client, 1, UINT64_MAX) },
 	{ "seq", "N", "a number that rises with each new value; repeat it only in a retry",
 	  AS_NUMBER(pipeline.sequence, 1, UINT64_MAX) },
@@ -221,7 +295,8 @@ static int propose_run(const struct args *args)
 	int code = args_words(args, 1, args->count) ?: args_store(args, &propose);
 
 	if (!code)
-		code = open_input(&propose, args, propose.path, args_has(args, "lines"));
+		code = open_input(&propose, args, propose.path,
+				  args_has(args, "lines") || args_has(args, "null"));
 	if (!code)
 		code = check_client(args, &propose);
 	if (code)
@@ -246,5 +321,5 @@ static int propose_run(const struct args *args)
 COMMAND(propose, "propose", propose_run, CATEGORY_LOG, "GROUP [VALUE...]",
 	"append values to the log and print their slots", .example = "kv hello",
 	.options = propose_options, .changes = true,
-	.notes = "A single VALUE of - proposes all of standard input. Several values may be "
-		 "chosen in another order. After a timeout, a value may still be chosen.");
+	.notes = "A single VALUE of - proposes all of standard input. Several values are "
+		 "chosen in their order. After a timeout, a value may still be chosen.");

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOSCTL_STREAM_H
+#define PAXOSCTL_STREAM_H
+
+#include "pipeline.h"
+
+/* The search for the first value that an earlier run with the same client id did not deliver. */
+struct stream {
+	bool seeking;
+	uint64_t slots;		/* in the log at the start, and so a bound on the earlier values */
+	uint64_t skipped;	/* the values through this one were delivered earlier */
+	bool compared;		/* one of them was found in the log */
+	struct flight old;	/* the last one whose slot is unknown, if it is not among them yet */
+	int code;		/* exit status of a failure, which has been printed */
+};
+
+/* Sets up @pipeline to keep several values in order.  Returns an exit status. */
+int stream_begin(struct stream *stream, struct pipeline *pipeline);
+/* Must get each answer.  Returns true if it belongs to the search, and is not to be reported. */
+bool stream_skips(struct stream *stream, struct pipeline *pipeline, const struct flight *flight);
+/* Must follow pipeline_run(), if that succeeded.  Returns an exit status. */
+int stream_end(struct stream *stream, struct pipeline *pipeline);
+
+#endif
