@@ -8,7 +8,7 @@
 
 CFLAGS ?= -O2 -g
 WARNINGS := -std=gnu11 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror)
-clients := rawclient swarm callers channel sockets report
+clients := rawclient swarm callers channel sockets report ordered
 lock_clients := bin/lockcalls bin/lockload bin/escape
 # What asks three Redis, and what judges their answers.
 redis := redis-load redis-clients redis-linear

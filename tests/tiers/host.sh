@@ -59,7 +59,7 @@ tier_harness() {
 tier_static() {
 	tests/static/netlink-spec && tests/static/citations && tests/static/guides &&
 		tests/static/extack-lengths && tests/static/index && tests/static/exports &&
-		tests/static/phrases &&
+		tests/static/phrases && tests/static/outcomes &&
 		[[ $(make -f Kbuild CONFIG_MODULES=y 2>&1) = *"requires a 64-bit kernel"* ]] &&
 		echo "ok - a build for a 32-bit kernel is refused with the reason" &&
 		tests/lab/run-mutants -n

@@ -8,8 +8,8 @@ add_tier check cluster 160 "Nodes commit through a leader failure, restarts, pac
 add_tier ci selftests 100 "Configuration files, netlink, permissions, 10,000 hostile messages and
 	2,000 datagrams. The guest has two CPUs and slub_debug."
 add_tier ci storage 140 "Disks that fail, lose writes, have zeroed blocks or are mixed up."
-add_tier ci protocol 170 "Modes, leader transfer, membership, full journals, trimming and
-	deduplication."
+add_tier ci protocol 170 "Modes, leader transfer, membership, full journals, trimming,
+	deduplication and ordered streams."
 add_tier ci timing 105 "Message delays, priority, memory pressure, learners and barriers."
 add_tier ci realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
 	gives for a stall."
@@ -68,7 +68,7 @@ interface_parts="config netlink gid examples swarm follow"
 realtime_parts="load keys flushes sleep why"
 
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
-protocol_parts="modes transfer members full trim sessions"
+protocol_parts="modes transfer members full trim sessions streams"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
 storage_parts="disks flakey blocks idle"
 timing_parts="learner barrier"

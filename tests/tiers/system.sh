@@ -10,13 +10,13 @@ add_tier ci installed 65 "The installed examples and the Python binding work on 
 add_tier ci speed 40 "A commit costs no more than the baseline allows."
 add_tier ci outcomes 30 "Claims of health and safety are true under two seeded faults, with a state
 	machine under load and with an idle libpaxos program."
-add_tier lab upgrades 700 "A rolling upgrade from 0.2.0 under load, rollback and finalization. A
-	group mixed with 0.3.0 or 0.4.0 works under loss."
+add_tier lab upgrades 1000 "Rolling upgrades from 0.2.0 and 0.5.0 under load, rollback and
+	finalization. A group mixed with 0.3.0 or 0.4.0 works under loss."
 add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
 	is rolled back; with LONG=1, all."
 add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on ext4 and XFS, and
 	of a group that was created without options. Size: 9, 2, 2 and 1; with LONG=1, 200, 20, 20
-	and 1."
+	and 1. An ordered stream of 100,000 lines survives a cut too."
 add_tier lab powercuts-mutants 200 "The power cuts expose a module that omits REQ_FUA, and one
 	that omits the fdatasync of a file."
 add_tier lab operator 400 "Seeded sequences of procedures and mistakes, under load. Further seeds
@@ -62,7 +62,8 @@ tier_powercuts-long() {
 	with_module stock tests/system/powercuts "$(sized 9 200)" &&
 		with_module stock tests/system/powercuts "$(sized 2 20)" --file ext4 &&
 		with_module stock tests/system/powercuts "$(sized 2 20)" --file xfs &&
-		with_module stock tests/system/powercuts 1 --all --create
+		with_module stock tests/system/powercuts 1 --all --create &&
+		with_module stock tests/system/stream 100000
 }
 
 tier_bench-hosts() { tests/lab/install.sh ssh && with_module stock tests/bench/remote/test; }
@@ -111,7 +112,7 @@ tier_powercuts-mutants() {
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
 tier_upgrades() {
-	upgrade_from 0.2.0 && upgrade_from 0.3.0 && upgrade_from 0.4.0 &&
+	upgrade_from 0.2.0 && upgrade_from 0.3.0 && upgrade_from 0.4.0 && upgrade_from 0.5.0 &&
 		with_module stock tests/system/upgrade/machine
 }
 

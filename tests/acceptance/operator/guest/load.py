@@ -12,6 +12,7 @@ import threading
 from ledger import VALUE_PREFIX, Ledger
 from paxosctl import EXIT_WITHDRAWN, Paxosctl
 from report import Failure, transcript
+from streams import Streams
 from table import Tables
 
 PAUSE_S = 0.4
@@ -30,12 +31,15 @@ class Load:
         self.log = Ledger("slot")
         self.list = Ledger("count" if application == "libpaxos" else "Redis element")
         self.tables = Tables()
+        self.streams = Streams()
         self.numbers = itertools.count(1)
         self.sizes = itertools.cycle([0, 0, 2000] if with_large else [0])
         propose = self.propose_with_retry if seed % 2 else self.propose_once
         writers = {"log": (propose, self.propose_once), "Redis": (propose, self.append_once),
                    "libpaxos": (propose, self.count_once), "locks": (self.lock_once,),
                    "machine": (self.update_once,)}[application]
+        if application == "log" and with_large:  # a fault seed
+            writers += (self.stream_once,)
         self.clients = [Client(number, write, running_hosts, seed)
                         for number, write in enumerate(writers)]
         self.turns = itertools.cycle(self.clients)
@@ -113,6 +117,9 @@ class Load:
             error = self.propose(host, connection(client, host), value, options)
             if not error or value in self.log.withdrawn:
                 return
+
+    def stream_once(self, client, hosts):
+        self.streams.use([connection(client, host) for host in hosts])
 
     def append_once(self, client, hosts):
         self.append(hosts[0], 0.3)

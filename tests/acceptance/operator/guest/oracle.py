@@ -351,5 +351,7 @@ def check_data(group, context):
     nodes = [node for node in service.servers(group) if node.harmed != "journal"]
     require_each(group, nodes, "durability", context)
     if group.application == "log":
-        service.read_back(group, group.rng.choice(nodes))
+        service.read_back(group, node := group.rng.choice(nodes))
+        with group.load.paused():
+            group.load.streams.verify(group, node)
     group.load.log.verify()

@@ -1,0 +1,157 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# propose --lines: order, repeated runs, and what the exit status says.  Needs virtual time.
+. ./enroll-lib.sh
+
+fresh() { new_group "$@" >/dev/null && settled 3 1 2 3 >/dev/null && lead 1; }
+
+# Like px in the background, but $! is the process of paxosctl.
+spawn() { nsenter --net="/run/netns/n$1" paxosctl "${@:2}" <&0 & }
+
+input() { seq -f "$1 %g" "$2" >/tmp/input; } # name count
+logged() { px "$1" learn kv --sync --raw >/tmp/log && sed -n "/^$2 /p" /tmp/log; } # node name
+is_input() { logged "$@" >/tmp/logged && cmp /tmp/logged /tmp/input; }
+stream() { px "$1" -b propose kv --lines "${@:2}" </tmp/input >/tmp/slots; } # node option...
+
+transfers() { px 1 leader transfer kv 3 && px 3 leader transfer kv 2 && px 2 leader transfer kv 1; }
+lossy_transfers() { netem 3 delay 5ms loss 10% && transfers; }
+outage() { cut_off 1 && sleep 3 && plug_in 1; }
+
+keeps_order() { # node disturbance option...
+	local name=$1$2$# status=0
+	input "$name" 2500 && lead 1 && netem 3 delay 5ms || return
+	spawn "$1" propose kv --lines "${@:3}" </tmp/input >/dev/null
+	sleep 0.05 && "$2" && wait $! || status=$?
+	netem 3 off && [ $status = 0 ] && is_input 3 "$name"
+}
+
+repeats_after_kill() {
+	local count
+	input killed 2500 && netem 3 delay 5ms || return
+	spawn 2 -b propose kv --lines --client 7 </tmp/input >/tmp/slots
+	until [ -s /tmp/slots ]; do usleep 20000; done
+	usleep 30000 && kill -9 $!
+	wait $!
+	netem 3 off && sleep 1 && count=$(logged 3 killed | wc -l) && ((count > 8 && count < 2500)) &&
+		refuses 0 "skipped $count lines" stream 3 --client 7 && is_input 1 killed &&
+		is $((2500 - count)) grep -c . /tmp/slots
+}
+
+repeats_nothing() { refuses 0 "skipped 2500 lines" stream 1 --client 7 && is_input 1 killed; }
+
+other_input_is_refused() {
+	input other 3000 && refuses 2 "line 2493 differs" stream 1 --client 7 &&
+		input other 20 && refuses 2 "already proposed 2500 lines" stream 1 --client 7 &&
+		px 1 propose kv single --client 8 --seq 5 && refuses 3 "previous value" stream 1 --client 8 &&
+		is "" logged 1 other
+}
+
+# Runs 520 commands in one process.  %g in their arguments becomes 1000, 1001 and so on.
+many_runs() { seq -f "propose kv $1" 1000 1519 | px 1 -B - >/dev/null; }
+
+plain_runs_evict_nobody() { many_runs "a%g b" && input killed 2500 && repeats_nothing; }
+
+continues_after_trim() {
+	px 1 trim kv "$(px 1 -b barrier kv)" && input killed 2600 &&
+		refuses 0 "not compared" stream 1 --client 7 && is_input 2 killed
+}
+
+evicted_is_refused() {
+	many_runs "a --seq 1 --client %g" && refuses 3 "was evicted" stream 2 --client 7 &&
+		is_input 2 killed
+}
+
+# The node stops while lines are in flight.
+stopped_node() {
+	local status=0 known
+	input stopped 2500 && netem 3 delay 20ms || return
+	spawn 2 -b propose kv --lines </tmp/input >/tmp/slots 2>/tmp/error
+	until [ -s /tmp/slots ]; do usleep 20000; done
+	stop_node 2
+	wait $! || status=$?
+	cat /tmp/error && netem 3 off && on 2 up "$(conf 2)" && is 3 echo $status || return
+	known=$(sed -n 's/.*the first \([0-9]*\) lines are chosen.*/\1/p' /tmp/error)
+	logged 1 stopped >/tmp/logged && is "$known" grep -c . /tmp/slots &&
+		(($(wc -l </tmp/logged) >= known)) && head -n "$(wc -l </tmp/logged)" /tmp/input | cmp - /tmp/logged
+}
+
+# The first lines are withdrawn during the outage.  Later ones still wait when it ends.
+no_gap_after_withdrawal() {
+	local i status=0
+	is_well 2 && lead 1 && cut_off 2 && sleep 3 || return
+	{ sleep 3.5 && plug_in 2; } &
+	for i in {1..8}; do echo "late $i" && sleep 0.5; done |
+		px 2 -t 3 -j propose kv --lines >/tmp/out 2>&1 || status=$?
+	wait $!
+	cat /tmp/out && is 4 echo $status && grep 'the first 0 lines are chosen, and no others' /tmp/out &&
+		grep '"outcome":"never"' /tmp/out && is "" logged 1 late
+}
+
+# An idle producer has printed its slots, and outlives a restart of its node.
+idle_producer() {
+	rm -f /tmp/pipe && mkfifo /tmp/pipe && input idle 2 && is_well 2 && exec 7<>/tmp/pipe || return
+	spawn 2 -b propose kv --lines </tmp/pipe >/tmp/slots 7>&-
+	echo "idle 1" >&7 && comes_true 5 test -s /tmp/slots && stop_node 2 && on 2 up "$(conf 2)" &&
+		echo "idle 2" >&7 || kill $!
+	exec 7>&-
+	wait $! && is_input 1 idle
+}
+
+null_separated() {
+	printf '\xff\xfeone\r\n\0\n\0two' | px 1 propose kv -z >/dev/null &&
+		px 1 learn kv --tail 3 -z --raw | cmp - <(printf '\xff\xfeone\r\n\0\n\0two\0')
+}
+
+raw_stream() {
+	is "ok ok ECANCELED ECANCELED ok" at 2 ordered stream 5 1 2 4 5 3 &&
+		is "5.1 5.2 5.3" eval 'px 2 learn kv --tail 3 --raw | xargs' &&
+		refuses 1 EINVAL at 2 ordered stream 5 0
+}
+
+raw_client() {
+	is "ok ENOLINK" at 2 ordered client 6 1 3 && at 2 ordered client 6 {2..10} &&
+		is "EALREADY EALREADY ok ok" at 2 ordered client 6 1 2 3 11
+}
+
+full_journal() {
+	local status=0
+	long_lines 1300 >/tmp/input && fresh --size 16M || return
+	stream 1 -t 5 --client 9 || status=$?
+	((status == 3 || status == 4)) && px 1 learn kv --sync --raw >/tmp/before &&
+		px 1 trim kv "$(px 1 -b barrier kv)" --all && is_well 1 && stream 1 --client 9 &&
+		px 1 learn kv --raw | cat /tmp/before - | cmp - /tmp/input
+}
+
+# Node 3 misses the end of the stream, and is the only survivor.
+after_recover() {
+	fresh && input recovered 500 && stream 1 --client 7 && px 3 learn kv --sync >/dev/null &&
+		stop_node 3 && input recovered 1000 && stream 1 --client 7 && stop_node 1 && stop_node 2 &&
+		on 3 recover "$(conf 3)" --force && input recovered 1500 &&
+		refuses 0 "skipped 500 lines" stream 3 --client 7 && is_input 3 recovered
+}
+
+begin "streams"
+ok "a group for streams" fresh
+ok "lines keep their order through transfers" keeps_order 1 transfers
+ok "and from a follower, with loss" keeps_order 2 lossy_transfers
+ok "and with a client id" keeps_order 2 lossy_transfers --client 3
+ok "and through an outage of the producer's node, which leads" keeps_order 1 outage
+ok "a killed producer is completed on another host" repeats_after_kill
+ok "a further run proposes nothing" repeats_nothing
+ok "other input with the same client id is refused" other_input_is_refused
+ok "520 runs without a client id evict no client" plain_runs_evict_nobody
+ok "a stream continues after a trim" continues_after_trim
+ok "an evicted client is refused" evicted_is_refused
+ok "a stopped node gives status 3, and leaves a prefix" stopped_node
+ok "no line is chosen after a withdrawn one" no_gap_after_withdrawal
+ok "an idle producer prints its slots, and survives a restart" idle_producer
+ok "-z keeps every other byte" null_separated
+ok "netlink: a stream has no gap" raw_stream
+ok "netlink: a client's values have no gap, and old ones are known to be chosen" raw_client
+ok "netlink: RESULTS on an empty socket returns all results" \
+	is "all results after an overrun" at 1 ordered burst 200
+begin "streams in a full journal"
+ok "a stream continues after a full journal is trimmed" full_journal
+begin "streams after a recovery"
+ok "a stream continues where the recovered log ends" after_recover
+begin "end of streams"
