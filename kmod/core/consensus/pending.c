@@ -277,6 +277,9 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r, struct pa
 		paxos_order_add(r, o);
 	if (w->producer)
 		w->producer->issued = w->sequence;
+	/* An earlier time would hold back the next ordered proposal, although nothing is due. */
+	if (!r->pending.unanswered)
+		r->pending.retry_us = ~0ull;
 	r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
 	r->pending.waiting_head++;
 	r->pending.unanswered++;
