@@ -745,6 +745,34 @@ static void ordered_stream(bool client)
 	tap_ok(delivered == 124567, "a stream keeps its values and their order after a missing slot");
 }
 
+/* Slot 1 is missing, so value 40 cannot be recognized as early.  All 40 values follow it twice. */
+static void overtaken_stream(void)
+{
+	struct paxos_config config = { .members = 1, .member[0] = { .node = 1, .voter = true } };
+	struct rescue *rescue = rescue_new(1ull << 40);
+	static struct paxos_table table;
+	uint64_t sum = 0;
+	u64 first;
+
+	paxos_table_first(&table, &config);
+	table.log_format = PAXOS_LOG_FORMAT;
+	rescue_skip(rescue);
+	for (unsigned int i = 39; i < 120; i++) {
+		struct paxos_entry entry = {
+			.type = PAXOS_ENTRY_VALUE,
+			.ordered = true,
+			.id = { .origin = 1, .client = true, .incarnation = 1, .sequence = i % 40 + 1 },
+		};
+
+		rescue_entry(rescue, &table, &entry);
+		rescue_order(rescue, &table, &entry);
+		if (paxos_table_apply(&table, &entry, &first) == PAXOS_ENTRY_VALUE)
+			sum += 1ull << i % 40;
+	}
+	rescue_free(rescue);
+	tap_ok(sum == (1ull << 40) - 1, "the values that an early one overtakes are kept once");
+}
+
 static void single_copies(void)
 {
 	struct node *leader, *follower, *absent;
@@ -1148,6 +1176,7 @@ int main(int argc, char **argv)
 	deduplication(PAXOS_LOG_FORMAT, 50);
 	ordered_stream(false);
 	ordered_stream(true);
+	overtaken_stream();
 	diverging_tables();
 	single_copies();
 	one_copy_and_one_witness();

@@ -19,7 +19,8 @@
  *
  * An ordered value would become a no-op if a predecessor is in a missing slot, and so would the rest
  * of its stream.  It is therefore written without its order, if enough slots are missing to have
- * held the absent predecessors.  Any other early value was a no-op in the old log too.
+ * held the absent predecessors.  Any other early value was a no-op in the old log too.  The absent
+ * predecessors may still follow, and are then kept even if the client's window has passed them.
  *
  * The memory use is proportional to the number of slots.  This runs in merge_run(), without I/O.
  */
@@ -33,6 +34,7 @@
 #define STRANGERS_MAX	(PAXOS_NODES_MAX + PAXOS_REMOVED_MAX)
 /* The filter of log format 1 may be so full that it matches every client id. */
 #define ID_ATTEMPTS	65536
+#define OVERTAKEN_MAX	1024		/* more values than an early one can overtake */
 
 struct client {
 	struct paxos_client state;	/* .used is 0 if the table has never held it */
@@ -60,6 +62,7 @@ struct rescue {
 	void *clients;			/* tsearch() tree of struct client, never evicted */
 	void *digests;			/* tsearch() tree of struct digest */
 	void *streams;			/* tsearch() tree of struct stream */
+	void *overtaken;		/* tsearch() tree of the value_key() of absent predecessors */
 	uint64_t missing;		/* slots so far */
 	uint64_t unseen;		/* slots whose clients only the old table has */
 	uint64_t copied;		/* @clients has the table's deliveries through this slot */
@@ -85,6 +88,7 @@ void rescue_free(struct rescue *rescue)
 	tdestroy(rescue->clients, free);
 	tdestroy(rescue->digests, free);
 	tdestroy(rescue->streams, free);
+	tdestroy(rescue->overtaken, free);
 	free(rescue);
 }
 
@@ -276,11 +280,42 @@ static bool gap_is_lost(const struct rescue *rescue, const struct paxos_table *t
 	uint64_t absent = 0, missing = rescue->missing - stream->missing;
 	u64 first;
 
-	if (!stream->sequence)
+	if (!stream->sequence || !rescue->missing)
 		return missing;
 	while (--id.sequence > stream->sequence && absent <= missing)
 		absent += !paxos_table_delivered(table, &id, &first);
 	return absent <= missing;
+}
+
+static uint64_t value_key(const struct paxos_proposal_id *id)
+{
+	return id->incarnation * 0x9e3779b97f4a7c15ull + id->sequence;
+}
+
+static void note_overtaken(struct rescue *rescue, const struct paxos_table *table,
+			   struct paxos_proposal_id id)
+{
+	uint64_t newest = paxos_client_newest(table, id.incarnation);
+
+	for (unsigned int i = 0; i < OVERTAKEN_MAX && --id.sequence > newest; i++)
+		find_or_add(&rescue->overtaken, value_key(&id), sizeof(uint64_t));
+}
+
+/* Returns true if @entry is the first copy of a client's value that a later one has overtaken. */
+static bool keep_overtaken(struct rescue *rescue, const struct paxos_table *table,
+			   struct paxos_entry *entry)
+{
+	uint64_t *key = find(&rescue->overtaken, value_key(&entry->id));
+	u64 first;
+
+	if (!key)
+		return false;
+	tdelete(key, &rescue->overtaken, compare_keys);
+	free(key);
+	entry->ordered = false;
+	if (paxos_table_delivered(table, &entry->id, &first))
+		assign_id(rescue, table, &entry->id);
+	return true;
 }
 
 void rescue_order(struct rescue *rescue, const struct paxos_table *table, struct paxos_entry *entry)
@@ -289,13 +324,16 @@ void rescue_order(struct rescue *rescue, const struct paxos_table *table, struct
 	struct stream *stream;
 	u64 first;
 
-	if (!entry->ordered || paxos_table_delivered(table, id, &first))
+	if (!entry->ordered || (id->client && keep_overtaken(rescue, table, entry)) ||
+	    paxos_table_delivered(table, id, &first))
 		return;
 	stream = find_or_add(&rescue->streams, id->client ? id->incarnation : id->nonce,
 			     sizeof(*stream));
 	if (paxos_table_is_early(table, entry)) {
 		if (!gap_is_lost(rescue, table, stream, *id))
 			return;
+		if (id->client)
+			note_overtaken(rescue, table, *id);
 		entry->ordered = false;
 	}
 	stream->sequence = port_max(stream->sequence, (uint64_t)id->sequence);
