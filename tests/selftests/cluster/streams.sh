@@ -46,6 +46,11 @@ other_input_is_refused() {
 		is "" logged 1 other
 }
 
+fragment_is_refused() {
+	printf 'cut 1\ncut' | refuses 2 "no ending" px 1 propose kv --lines --client 4 &&
+		input cut 2 && stream 2 --client 4 && is_input 1 cut
+}
+
 # Runs 520 commands in one process.  %g in their arguments becomes 1000, 1001 and so on.
 many_runs() { seq -f "propose kv $1" 1000 1519 | px 1 -B - >/dev/null; }
 
@@ -139,6 +144,7 @@ ok "and through an outage of the producer's node, which leads" keeps_order 1 out
 ok "a killed producer is completed on another host" repeats_after_kill
 ok "a further run proposes nothing" repeats_nothing
 ok "other input with the same client id is refused" other_input_is_refused
+ok "the fragment that a dying writer leaves is not proposed" fragment_is_refused
 ok "520 runs without a client id evict no client" plain_runs_evict_nobody
 ok "a stream continues after a trim" continues_after_trim
 ok "an evicted client is refused" evicted_is_refused

@@ -109,6 +109,10 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 		input->error = EILSEQ;
 		return INPUT_END;
 	}
+	if (!newline && input->ended && input->terminated) {
+		input->error = ENODATA;
+		return INPUT_END;
+	}
 	if (newline && *length && !input->null && newline[-1] == '\r')
 		--*length;
 	mark = mark_length(input, line, *length);

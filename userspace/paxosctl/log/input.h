@@ -17,6 +17,7 @@ struct input {
 	 */
 	int fd;
 	bool lines;
+	bool terminated;	/* a last line without its ending is an error: ENODATA */
 	bool null;		/* the lines end in NUL, and each other byte is kept */
 
 	uint64_t number;	/* values given out so far */

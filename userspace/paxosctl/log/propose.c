@@ -178,6 +178,9 @@ static int report(struct propose *propose)
 		return fail(EXIT_USAGE,
 			    "the lines %s, or propose the file as one value, without --lines",
 			    propose->input.wrong);
+	if (propose->input.error == ENODATA)
+		return fail_input(propose, EXIT_REFUSED,
+				  "the last line has no ending and may be incomplete, so it was not proposed");
 	if (propose->input.error) {
 		snprintf(text, sizeof(text), "cannot read the input: %s",
 			 strerror(propose->input.error));
@@ -246,6 +249,8 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 			    path, strerror(errno));
 	input_file(&propose->input, fd, lines);
 	propose->input.null = args_has(args, "null");
+	/* The writer of a pipe may have died, and a fragment would differ in the repeated run. */
+	propose->input.terminated = propose->pipeline.client && !propose->input.total;
 	propose->many = lines;
 	return EXIT_DONE;
 }

@@ -18,20 +18,20 @@
 #include "barrier.h"
 #include "outcome.h"
 #include "stream.h"
-#include "upgrade.h"
 
 #define LOG_FORMAT_ORDER 5
 
 #define USE_NEW_ID "repeat the original input, or use a new client id for this one"
 
-/* A log that has no slot yet will get the newest format that all members support. */
-static bool supports_order(const struct ipc_status *status)
+/* Could the log support order, although this node has not learned that yet? */
+static bool may_support_order(const struct ipc_status *status)
 {
-	if (log_format_known(status))
-		return status->log_format >= LOG_FORMAT_ORDER;
-	for (unsigned int i = 0; i < status->peers; i++)
-		if (status->peer[i].member && status->peer[i].log_format_max < LOG_FORMAT_ORDER)
+	for (unsigned int i = 0; i < status->peers; i++) {
+		const struct ipc_peer *peer = &status->peer[i];
+
+		if (peer->member && peer->log_format_max && peer->log_format_max < LOG_FORMAT_ORDER)
 			return false;
+	}
 	return status->log_format_max >= LOG_FORMAT_ORDER;
 }
 
@@ -42,14 +42,16 @@ int stream_begin(struct stream *stream, struct pipeline *pipeline)
 
 	if (error)
 		return ipc_fail(pipeline->ipc, error);
-	/* A lagging node would not recognize the client's duplicates. */
+	/* A lagging node would know neither the client's duplicates nor the log's format. */
 	if (pipeline->client ||
-	    (!log_format_known(&status) && status.log_format_max >= LOG_FORMAT_ORDER)) {
+	    (status.log_format < LOG_FORMAT_ORDER && may_support_order(&status))) {
 		code = barrier_catch_up(pipeline->ipc, pipeline->group, &status);
 		if (code)
 			return code;
 	}
-	pipeline->ordered = supports_order(&status);
+	/* An empty log will get the newest format that all members support. */
+	pipeline->ordered = status.delivered ? status.log_format >= LOG_FORMAT_ORDER :
+					       may_support_order(&status);
 	pipeline->singly = pipeline->client;
 	*stream = (struct stream) { .seeking = pipeline->client, .slots = status.delivered };
 	return EXIT_DONE;
@@ -120,14 +122,19 @@ bool stream_skips(struct stream *stream, struct pipeline *pipeline, const struct
 {
 	int error = flight->refused ? -1 : flight->error;
 
-	if (!stream->seeking)
+	if (!stream->seeking) {
+		stream->overtaken += error == EALREADY;
 		return false;
+	}
 	if (error == EALREADY) {
 		stream->old = *flight;
 		pipeline->skip_through = flight->newest - PAXOS_CLIENT_WINDOW;
 	} else if (error == ESTALE && !pipeline->ordered && flight->number < stream->slots) {
 		/* Only a later duplicate can tell an old sequence number from an evicted client. */
 		stream->old = *flight;
+		pipeline->stop = false;
+	} else if (error == ENOLINK && flight->number < stream->old.newest) {
+		/* A salvage has lost this value, and kept later ones. */
 		pipeline->stop = false;
 	} else if (!error && flight_is_duplicate(flight)) {
 		stream->old.error = 0;
@@ -147,6 +154,9 @@ bool stream_skips(struct stream *stream, struct pipeline *pipeline, const struct
 
 int stream_end(struct stream *stream, struct pipeline *pipeline)
 {
+	if (stream->overtaken)
+		warning("%" PRIu64 " further lines are chosen, but their slots are no longer known",
+			stream->overtaken);
 	if (stream->code || !stream->seeking || pipeline->input->error)
 		return stream->code;
 	if (stream->old.error)

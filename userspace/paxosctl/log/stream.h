@@ -9,6 +9,7 @@ struct stream {
 	bool seeking;
 	uint64_t slots;		/* in the log at the start, and so a bound on the earlier values */
 	uint64_t skipped;	/* the values through this one were delivered earlier */
+	uint64_t overtaken;	/* later values that another run delivered, in unknown slots */
 	bool compared;		/* one of them was found in the log */
 	struct flight old;	/* the last one whose slot is unknown, if it is not among them yet */
 	int code;		/* exit status of a failure, which has been printed */
