@@ -71,7 +71,7 @@ realtime_parts="load keys flushes sleep why"
 protocol_parts="modes transfer members full trim sessions streams"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
 storage_parts="disks flakey blocks idle"
-timing_parts="learner barrier"
+timing_parts="learner barrier reader"
 guard_parts="rot clone safeguards"
 recovery_parts="recovery addresses claims channels health handover routes"
 

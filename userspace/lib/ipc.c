@@ -19,6 +19,7 @@
 #include <linux/filter.h>
 #include <linux/genetlink.h>
 #include <netlink/genl/ctrl.h>
+#include <netlink/genl/family.h>
 #include <netlink/genl/genl.h>
 
 #include "clock.h"
@@ -95,6 +96,24 @@ struct ipc *ipc_open(int *error, char problem[IPC_PROBLEM_MAX])
 err_free:
 	ipc_free(ipc);
 	return NULL;
+}
+
+/* This lists all families, because a request by name would load a module that was just removed. */
+bool ipc_reconnect(struct ipc *ipc)
+{
+	struct nl_sock *socket = open_socket();
+	struct genl_family *family = NULL;
+	struct nl_cache *families = NULL;
+	int old = ipc->family;
+
+	if (socket && !genl_ctrl_alloc_cache(socket, &families))
+		family = genl_ctrl_search_by_name(families, PAXOS_GENL_NAME);
+	if (family)
+		ipc->family = genl_family_get_id(family);
+	genl_family_put(family);
+	nl_cache_free(families);
+	nl_socket_free(socket);
+	return ipc->family != old;
 }
 
 void ipc_free(struct ipc *ipc)
@@ -415,19 +434,13 @@ int ipc_join(struct ipc *ipc, const char *name, struct nl_sock **socket)
 	int group = genl_ctrl_resolve_grp(ipc->socket, PAXOS_GENL_NAME, name);
 
 	ipc->message[0] = '\0';
-	if (*socket)
-		return 0;
 	if (group < 0)
 		return -EPROTO;
-	*socket = open_socket();
+	if (!*socket)
+		*socket = open_socket();
 	if (!*socket)
 		return -errno;
-	if (nl_socket_add_membership(*socket, group)) {
-		nl_socket_free(*socket);
-		*socket = NULL;
-		return -EPERM;
-	}
-	return 0;
+	return nl_socket_add_membership(*socket, group) ? -EPERM : 0;
 }
 
 /*

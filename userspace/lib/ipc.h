@@ -25,6 +25,11 @@ struct ipc;
 #define IPC_PROBLEM_MAX 256
 struct ipc *ipc_open(int *error, char problem[IPC_PROBLEM_MAX]);
 void ipc_free(struct ipc *ipc);
+/*
+ * Switches to a module that was loaded since ipc_open(), and never loads one.  Returns true if it
+ * has switched; multicast groups must then be joined again.
+ */
+bool ipc_reconnect(struct ipc *ipc);
 
 /* Whoever opens a connection has the module loaded; this does not. */
 bool ipc_module_loaded(void);

@@ -75,7 +75,7 @@ void ipc_take_queued(struct ipc *ipc, const struct nlmsghdr *header);
 
 bool ipc_attributes(const struct nlmsghdr *header, struct nlattr **attr);
 
-/* Joins multicast group @name with a socket of its own, unless *@socket is one already. */
+/* Joins multicast group @name with *@socket, which is opened if it is NULL. */
 int ipc_join(struct ipc *ipc, const char *name, struct nl_sock **socket);
 /* A list that grows by one decoded element per message of a dump. */
 struct ipc_list {

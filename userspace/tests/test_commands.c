@@ -442,7 +442,7 @@ static void test_right_lines(void)
 	asks("group add kv --device /d --listen 10.0.0.1:1 --mode multi --learn leader "
 	     "--role voter --node 7", "add kv 1 1 1 7", 0, "");
 	asks("-j learn kv", "", 0,
-	     "{\"slot\":9,\"ballot\":\"7.3\",\"origin\":2,\"type\":\"config\"}\n");
+	     "{\"slot\":9,\"log_id\":null,\"ballot\":\"7.3\",\"origin\":2,\"type\":\"config\"}\n");
 	asks("learn kv", "", 0, "(configuration)");
 	asks("learn kv --raw", "", 0, "");
 }

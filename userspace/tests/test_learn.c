@@ -13,6 +13,9 @@
 #define STEPS_LOST 64
 #define OTHER_CLUSTER 99	/* the generation of a group of another cluster */
 #define OTHER_LOG 98		/* and of a new log with the same cluster UUID */
+#define ANCESTOR 5		/* the id of a log that agrees with this one through slot 2 */
+#define LOG 1
+#define VALUE_EVERY 300		/* slots, in a log that is not scripted */
 
 struct step {
 	int error;		/* of the dump, after its entries */
@@ -27,6 +30,9 @@ static const struct step *script;
 static uint64_t noops;		/* slots up to this hold no value */
 static uint64_t lost_from;	/* the no-ops from this slot on mark a salvage's loss; 0: none */
 static uint64_t generation_now;
+static unsigned int unnamed;	/* so many more statuses have no log id */
+static uint64_t delivered = 1;
+static uint64_t slots_read;	/* from a log that is not scripted */
 
 struct ipc *ipc_get(int *code)
 {
@@ -52,6 +58,12 @@ int ipc_learned_join(struct ipc *ipc, const char *group)
 	return 0;
 }
 
+bool ipc_reconnect(struct ipc *ipc)
+{
+	(void)ipc;
+	return false;
+}
+
 int ipc_learned_wait(struct ipc *ipc, int timeout_ms)
 {
 	(void)ipc;
@@ -65,25 +77,54 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 	(void)group;
 	*status = (struct ipc_status) {
 		.cluster = { generation_now == OTHER_CLUSTER },
-		.lineage = { .known = true, .id = { generation_now == OTHER_LOG } },
+		.lineage = { .known = !unnamed, .id = { generation_now == OTHER_LOG ? 2 : LOG },
+			     .ancestors = 1, .ancestor = { { { ANCESTOR }, 2 } } },
+		.state = PAXOS_STATE_OK, .leader = 1, .first = 1, .delivered = delivered,
 	};
+	unnamed -= !!unnamed;
 	return 0;
+}
+
+/* A log with few values, which has grown since its status was read. */
+static int dump_sparse_log(uint64_t from, uint64_t count, const struct ipc_reader *reader)
+{
+	int error = reader->head(reader->context, &(struct ipc_log) { 1, delivered, 7 });
+
+	for (from = from ?: 1; !error && from <= delivered + VALUE_EVERY; from++) {
+		struct ipc_entry entry = {
+			.slot = from,
+			.type = from % VALUE_EVERY ? PAXOS_ENTRY_NOOP : PAXOS_ENTRY_VALUE,
+		};
+		char value[24];
+
+		entry.value = value;
+		entry.length = snprintf(value, sizeof(value), "%" PRIu64, from);
+		slots_read++;
+		error = reader->entry(reader->context, &entry);
+		if (count && !--count)
+			break;
+	}
+	return error;
 }
 
 int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
 	      const struct ipc_reader *reader)
 {
-	const struct ipc_log log = { .generation = script->generation, .first = script->first };
-	const struct step *step = script++;
+	const struct step *step = script;
 	int error = 0;
 
 	(void)ipc;
 	(void)group;
-	(void)from;
-	(void)count;
+	if (!step)
+		return dump_sparse_log(from, count, reader);
 	generation_now = step->generation;
 	if (step->generation)
-		error = reader->head(reader->context, &log);
+		error = reader->head(reader->context,
+				     &(struct ipc_log) { step->first, 0, step->generation });
+	/* A request for only the header leaves the step to the next dump. */
+	if (step->generation && from == PAST_THE_END)
+		return error;
+	script++;
 	for (uint64_t slot = step->from; !error && slot && slot <= step->to; slot++) {
 		struct ipc_entry entry = {
 			.slot = slot, .origin = 2, .ballot = 1 << 16 | 2,
@@ -112,7 +153,7 @@ static bool follows(struct learn learn, const struct step *steps, const char *ex
 	bool same;
 
 	learn.group = "kv";
-	learn.raw = true;
+	learn.printer.raw = true;
 	script = steps;
 	generation_now = 0;
 	stdout = open_memstream(&printed, &size);
@@ -171,6 +212,54 @@ static bool ends_with_its_reader(void)
 	return !code && script == quiet + 1;
 }
 
+static bool tail_is(uint64_t values, const char *expected)
+{
+	return follows((struct learn) { .seeks_tail = true, .tail = values }, NULL, expected, 0);
+}
+
+static void test_tail(void)
+{
+	delivered = 1000;
+	tap_ok(tail_is(2, "600 900 "), "--tail counts values, and omits those that came later");
+	tap_ok(tail_is(3, "300 600 900 ") && tail_is(4, "300 600 900 "), "it stops at the start");
+	tap_ok(follows((struct learn) { .seeks_tail = true, .follow = true, .count = VALUE_EVERY },
+		       NULL, "1200 ", 0), "--tail 0 prints only new values");
+	delivered = 3000000;
+	slots_read = 0;
+	tap_ok(tail_is(2, "2999700 3000000 ") && slots_read < 5 * VALUE_EVERY,
+	       "--tail reads only the end of a long log");
+	delivered = 1;
+}
+
+static bool resumes(uint8_t log, uint64_t from, const char *expected, int code)
+{
+	static const struct step steps[] = { { 0, 7, 1, 1, 4, 0 } };
+
+	return follows((struct learn) { .saved_log = { log }, .cursor = from }, steps, expected,
+		       code);
+}
+
+static void test_log_id(void)
+{
+	static const struct step swapped[] = { { -EINTR, 7, 1, 0, 0, 0 }, { 0, 8, 1, 1, 4, 0 } };
+	static const struct step first[] = { { 0, 7, 1, 1, 2, 0 }, { 0, 7, 1, 1, 2, 0 } };
+
+	tap_ok(resumes(LOG, 3, "3 4 ", 0), "--log accepts its log");
+	tap_ok(resumes(LOG, 9, "", 0), "also on a node that has not reached the position");
+	tap_ok(resumes(9, 3, "", EXIT_MISSING) && resumes(9, 9, "", EXIT_MISSING),
+	       "it refuses another log, however short");
+	tap_ok(resumes(ANCESTOR, 3, "3 4 ", 0), "it accepts a position that a salvage kept");
+	tap_ok(resumes(ANCESTOR, 4, "", EXIT_MISSING), "but not a later one");
+	tap_ok(resumes(ANCESTOR, 0, "", EXIT_MISSING), "and no ancestor without a position");
+	unnamed = 2;
+	tap_ok(resumes(9, 1, "", EXIT_MISSING), "it waits until the node knows its log id");
+	tap_ok(follows((struct learn) { .saved_log = { LOG } }, swapped, "", EXIT_REFUSED),
+	       "nothing is printed from a group that restarted after the check");
+	unnamed = 1;
+	tap_ok(follows((struct learn) { 0 }, first, "1 2 ", 0) && script == first + 2,
+	       "the log id is read again when an empty log gets its first slot");
+}
+
 int main(void)
 {
 	static const struct step once[] = { { 0, 7, 3, 3, 5, 0 } };
@@ -190,6 +279,7 @@ int main(void)
 	};
 	static const struct step replaced[] = {
 		{ 0, 7, 1, 1, 2, 0 }, { 0, OTHER_CLUSTER, 1, 3, 3, 0 },
+		{ -ESTALE, OTHER_CLUSTER, 1, 3, 3, 0 },
 	};
 	static const struct step quiet[] = { { 0, 7, 1, 1, 4, 0 } };
 	static const struct step refounded[] = {
@@ -248,6 +338,8 @@ int main(void)
 	       "and a single one is named too");
 	lost_from = 0;
 	tap_ok(ends_with_its_reader(), "following ends when nobody reads it");
+	test_tail();
+	test_log_id();
 	settings.timeout_ms = 100;
 	tap_ok(follows((struct learn) { 0 }, lost, "", EXIT_UNHEALTHY),
 	       "but no longer than --timeout");

@@ -110,8 +110,8 @@ STATUS = {
 JUDGED = {"group": "kv", "healthy": bool, "state": str, "reason": (str, None), **HEALTH}
 PROPOSED = {"slot": int, "ballot": BALLOT, "latency_us": int}
 PROPOSED_LINE = {**PROPOSED, "line": int}
-ENTRY = ({"slot": int, "ballot": BALLOT, "origin": int, "type": ("noop", "config")},
-         {"slot": int, "ballot": BALLOT, "origin": int, "type": "value", "value": str,
+ENTRY = ({"slot": int, "log_id": UUID, "ballot": BALLOT, "origin": int, "type": ("noop", "config")},
+         {"slot": int, "log_id": UUID, "ballot": BALLOT, "origin": int, "type": "value", "value": str,
           "encoding?": "base64"})
 TRIMMED = {"group": "kv", "trimmed": int, "first": int}
 CHANGED = {"group": "kv", "change": ("add", "promote", "remove", "replace", "move"), "id": int,
@@ -388,6 +388,13 @@ STORY = [
     (1, "learn kv --since 2025-03-14", 5, "no entry of libpaxos"),
     (1, "learn kv --since 2025-02-30", 1, "--since expects a local time"),
     (1, "learn kv --decode --raw", 1, "cannot be combined"),
+    (1, "learn kv --sync --tail 1 --raw", 0, Text(r"[^\n]+\n")),
+    (1, "learn kv --tail 2 --null", 0, Text(r"([^\0]+\0){2}")),
+    (1, "learn kv -z --decode", 1, "--null cannot be combined"),
+    (1, "learn kv --tail 1 --from 1", 1, "--tail cannot be combined"),
+    (1, "learn kv --tail 0", 1, "needs --follow"),
+    (1, "learn kv --log 6f1c2a9e-4b7d-4e53-9a08-d3c5e17b42f6", 5, "group kv has log"),
+    (1, "learn kv --log x", 1, "--log expects"),
     (1, "learn kv -f", 1, "--follow"),
     (1, "learn kv --from 0", 1, "--from expects a positive number"),
     (1, "learn kv --count x", 1, "--count expects"),

@@ -62,6 +62,8 @@ static const struct {
 	{ "group add", "lea", "learn" },
 	{ "join", "s", "size" },
 	{ "join", "si", "size" },
+	{ "learn", "s", "since" },
+	{ "learn", "t", "timeout" },
 	{ "salvage", "f", "force" },
 	{ "salvage", "t", "timeout" },
 	{ "stats", "t", "timeout" },

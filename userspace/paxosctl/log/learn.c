@@ -5,32 +5,41 @@
  * Pull, woken by push: values come from a dump that starts at our cursor, the
  * next slot to be printed; the multicast only says that another dump is worth
  * it.  Whatever is lost or interrupted, the next dump starts at the cursor, so
- * nothing is printed twice and nothing is left out.  A group that was created
- * anew (another generation) is followed on if it has the same log; another cluster
- * or log under this name ends it.
+ * nothing is printed twice and nothing is left out.
+ *
+ * A dump reports the group's generation, but only the status has the log id.  attach() therefore
+ * reads the generation first and the status second, and every later dump must have the same
+ * generation.  A generation never returns, so the status describes the log that is printed.
  */
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 #include <time.h>
+#include <uuid/uuid.h>
 
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../cli/text.h"
-#include "../../../include/paxos/lost.h"
+#include "../../lib/history.h"
+#include "barrier.h"
 #include "decode.h"
+#include "printer.h"
+#include "staleness.h"
+#include "tail.h"
 
 #define POLL_MS 1000		/* between looks without news: a restart makes none */
 #define RETRY_MS 50
-#define WAIT_MS 10000		/* for a followed group that is gone, or for slots to be readable */
-#define STALE_LOG "the log on this node is out of date: it needs a snapshot through slot %" \
-	PRIu64 " or later; see paxosctl status %s"
+#define ABSENT_MS 200		/* between looks for a followed group that is not running */
+#define WAIT_MS 10000		/* for slots to be readable */
+#define ID_TRIES 10		/* the status may get the log id just after the first slot */
+#define PAST_THE_END INT64_MAX	/* a dump from this slot has only its header */
+#define IS_CORRUPT "is corrupt on this node, and no peer has sent it yet: retry, or read it on " \
+	"another node; see paxosctl status %s"
 
-/* Why a dump was cut short by ourselves. */
+/* Why reading stopped, apart from a negative errno.  -EIDRM: the generation has changed. */
 enum cut {
-	CUT_GENERATION = 1,
-	CUT_GAP,
+	CUT_GAP = 1,
+	CUT_FIRST_SLOT,		/* the log was empty, so its id must be read again */
+	CUT_NO_ID,		/* the log id must be checked, but the node does not know it */
 };
 
 struct learn {
@@ -38,109 +47,27 @@ struct learn {
 	const char *group;
 	uint64_t cursor;	/* next slot to print; 0: the first there is */
 	uint64_t count;		/* slots still to print; 0: no limit */
+	uint64_t end;		/* the first slot not to print; 0: no limit */
 	bool follow;
-	bool raw;
-	bool decode;
+	bool sync;		/* until the barrier has been passed */
+	bool seeks_tail;	/* until the cursor is at the last @tail values */
+	uint64_t tail;
+	uint8_t saved_log[16];	/* --log, or zeroes */
 	int64_t since_ms;	/* --since, until an entry has reached it; then 0 */
 	bool saw_earlier;	/* the search began before that time, or at slot 1 */
 	bool done;		/* --count reached */
-	uint64_t generation;	/* 0: not known yet */
-	uint8_t cluster[16];	/* of that generation; with follow only */
-	struct ipc_lineage lineage;	/* of the log being followed */
-	bool warned;		/* that the node needs a snapshot */
+	bool found;		/* the group has existed */
+	bool attached;		/* the log of @generation may be printed */
+	uint64_t generation;	/* this and the next two are from the last attach() */
+	uint8_t cluster[16];
+	struct ipc_lineage lineage;
+	bool id_final;		/* before its first slot, a node has at most its peers' log id */
+	unsigned int id_tries;
 	uint64_t gap;		/* cursor at which a slot was missing; 0: none */
 	uint64_t waits_us;	/* since when nothing could be read; 0: it can */
-	uint64_t noops;		/* not printed yet: so many, the last before @cursor */
-	struct ipc_entry noop;	/* the first of them */
+	struct staleness staleness;
+	struct printer printer;
 };
-
-static const char *type_name(unsigned int type)
-{
-	switch (type) {
-	case PAXOS_ENTRY_VALUE:
-		return "value";
-	case PAXOS_ENTRY_CONFIG:
-		return "config";
-	}
-	return "noop";
-}
-
-/* Does this no-op replace a slot that a salvage could not recover? */
-static bool is_lost(const struct ipc_entry *entry)
-{
-	return paxos_slot_is_lost(entry->type, entry->origin, entry->ballot);
-}
-
-static void print_json_entry(const struct ipc_entry *entry, const struct decoded *decoded)
-{
-	char ballot[BALLOT_TEXT_MAX];
-	json_t *json = json_pack("{s:I,s:s,s:i,s:s}", "slot", (json_int_t)entry->slot,
-				 "ballot", text_ballot(entry->ballot, ballot),
-				 "origin", entry->origin, "type", type_name(entry->type));
-
-	if (entry->type == PAXOS_ENTRY_VALUE)
-		text_json_value(json, entry->value, entry->length);
-	if (decoded)
-		decode_json(json, *decoded);
-	print_json(json);
-}
-
-static void print_line(const struct ipc_entry *entry)
-{
-	char ballot[BALLOT_TEXT_MAX];
-	bool value = entry->type == PAXOS_ENTRY_VALUE;
-
-	if (!settings.brief)
-		printf("%" PRIu64 "  %s  node %u  ", entry->slot,
-		       text_ballot(entry->ballot, ballot), entry->origin);
-	if (value)
-		text_print_value(stdout, entry->value, entry->length);
-	else
-		printf("%s(%s)%s", color_on(COLOR_WARN),
-		       entry->type == PAXOS_ENTRY_CONFIG ? "configuration" :
-		       is_lost(entry) ? "lost in a salvage" : "no-op",
-		       color_off(COLOR_WARN));
-	putchar('\n');
-}
-
-/* New leaders and quiet times leave many in a row, which say nothing to people. */
-static void print_noops(struct learn *learn)
-{
-	if (learn->noops == 1)
-		print_line(&learn->noop);
-	else if (learn->noops)
-		printf("%" PRIu64 "..%" PRIu64 "  %s(%" PRIu64 " %s)%s\n", learn->noop.slot,
-		       learn->noop.slot + learn->noops - 1, color_on(COLOR_WARN), learn->noops,
-		       is_lost(&learn->noop) ? "slots lost in a salvage" : "no-ops",
-		       color_off(COLOR_WARN));
-	learn->noops = 0;
-}
-
-static void print_entry(struct learn *learn, const struct ipc_entry *entry)
-{
-	struct decoded decoded;
-	bool known = learn->decode && decode_entry(entry, &decoded);
-
-	if (learn->raw) {
-		if (entry->type == PAXOS_ENTRY_VALUE) {
-			fwrite(entry->value, 1, entry->length, stdout);
-			putchar('\n');
-		}
-	} else if (settings.json) {
-		print_json_entry(entry, known ? &decoded : NULL);
-	} else if (known) {
-		print_noops(learn);
-		decode_print(entry, decoded);
-	} else if (entry->type == PAXOS_ENTRY_NOOP && !settings.brief) {
-		if (is_lost(entry) != is_lost(&learn->noop))
-			print_noops(learn);
-		if (!learn->noops++)
-			learn->noop = *entry;
-	} else {
-		print_noops(learn);
-		print_line(entry);
-	}
-}
 
 /* The hosts' clocks may differ, so every entry after the first match is printed. */
 static void seek_time(struct learn *learn, const struct ipc_entry *entry)
@@ -164,9 +91,8 @@ static int on_head(void *context, const struct ipc_log *log)
 {
 	struct learn *learn = context;
 
-	if (learn->generation && learn->generation != log->generation)
-		return CUT_GENERATION;
-	learn->generation = log->generation;
+	if (learn->generation != log->generation)
+		return -EIDRM;
 	if (!learn->cursor)
 		learn->cursor = log->first;
 	return 0;
@@ -176,10 +102,12 @@ static int on_entry(void *context, const struct ipc_entry *entry)
 {
 	struct learn *learn = context;
 
-	if (entry->slot < learn->cursor || learn->done)
+	if (entry->slot < learn->cursor || learn->done || (learn->end && entry->slot >= learn->end))
 		return 0;
 	if (entry->slot > learn->cursor)
 		return CUT_GAP;
+	if (!learn->id_final && learn->id_tries < ID_TRIES)
+		return CUT_FIRST_SLOT;
 	if (learn->since_ms)
 		seek_time(learn, entry);
 	learn->cursor++;
@@ -187,7 +115,7 @@ static int on_entry(void *context, const struct ipc_entry *entry)
 	learn->waits_us = 0;
 	if (learn->since_ms)
 		return 0;
-	print_entry(learn, entry);
+	printer_add(&learn->printer, entry);
 	if (learn->count && !--learn->count)
 		learn->done = true;
 	return 0;
@@ -200,31 +128,106 @@ static void sleep_ms(unsigned int ms)
 	nanosleep(&pause, NULL);
 }
 
-/* The group was created anew: go on if it is the same cluster. */
-static int check_cluster(struct learn *learn)
+static uint64_t last_slot(const struct learn *learn)
 {
-	struct ipc_status status;
-	int error = ipc_status(learn->ipc, learn->group, &status);
+	return learn->cursor ? learn->cursor - 1 : 0;
+}
 
-	if (error == -ENOENT || error == -ESHUTDOWN)
-		return EXIT_DONE;	/* gone again: the next dump sees it */
-	if (error)
-		return ipc_fail(learn->ipc, error);
-	if (memcmp(status.cluster, learn->cluster, sizeof(learn->cluster)))
+/* A salvaged log continues its ancestor for a reader that has only read their common slots. */
+static int check_saved_log(const struct learn *learn, const struct ipc_lineage *lineage)
+{
+	char saved[UUID_TEXT_MAX], id[UUID_TEXT_MAX];
+	uint64_t through;
+
+	text_uuid(learn->saved_log, saved);
+	text_uuid(lineage->id, id);
+	if (!history_shared(lineage, learn->saved_log, &through))
+		return fail(EXIT_MISSING, "group %s has log %s, not %s", learn->group, id, saved);
+	if (through == UINT64_MAX || (learn->cursor && last_slot(learn) <= through))
+		return EXIT_DONE;
+	return fail(EXIT_MISSING,
+		    "group %s has log %s, which agrees with %s only through slot %" PRIu64,
+		    learn->group, id, saved, through);
+}
+
+/* Refuses another log than the one that was read so far or, at first, that --log names. */
+static int check_log(const struct learn *learn, const struct ipc_status *status)
+{
+	if (learn->generation && memcmp(status->cluster, learn->cluster, sizeof(learn->cluster)))
 		return fail(EXIT_MISSING,
 			    "group %s is now a different cluster; the last slot learned is %"
-			    PRIu64, learn->group, learn->cursor - 1);
-	if (learn->lineage.known && !status.lineage.known) {
-		sleep_ms(RETRY_MS);	/* the next dump leads here again */
+			    PRIu64, learn->group, last_slot(learn));
+	if (!status->lineage.known)
 		return EXIT_DONE;
-	}
-	if (learn->lineage.known &&
-	    memcmp(status.lineage.id, learn->lineage.id, sizeof(status.lineage.id)))
+	if (learn->lineage.known && uuid_compare(status->lineage.id, learn->lineage.id))
 		return fail(EXIT_MISSING,
 			    "group %s now has a different log; the last slot learned is %" PRIu64,
-			    learn->group, learn->cursor - 1);
-	learn->generation = 0;
-	return EXIT_DONE;
+			    learn->group, last_slot(learn));
+	if (learn->lineage.known || uuid_is_null(learn->saved_log))
+		return EXIT_DONE;
+	return check_saved_log(learn, &status->lineage);
+}
+
+/* Adopts the log that @status describes, and places the cursor.  Returns an errno or a cut. */
+static int adopt_log(struct learn *learn, const struct ipc_status *status, uint64_t generation)
+{
+	if (!status->lineage.known && (learn->lineage.known || !uuid_is_null(learn->saved_log)))
+		return CUT_NO_ID;
+	if (learn->seeks_tail) {
+		int error = tail_find(learn->ipc, status, generation, learn->tail, &learn->cursor);
+
+		if (error)
+			return error;
+		learn->end = learn->follow ? 0 : status->delivered + 1;
+	}
+	learn->sync = false;
+	learn->seeks_tail = false;
+	learn->attached = true;
+	learn->generation = generation;
+	memcpy(learn->cluster, status->cluster, sizeof(learn->cluster));
+	learn->lineage = status->lineage;
+	learn->id_final = status->lineage.known && status->delivered;
+	if (status->lineage.known)
+		text_uuid(status->lineage.id, learn->printer.log_id);
+	return 0;
+}
+
+static int take_generation(void *context, const struct ipc_log *log)
+{
+	*(uint64_t *)context = log->generation;
+	return 0;
+}
+
+static int skip_entry(void *context, const struct ipc_entry *entry)
+{
+	(void)context;
+	(void)entry;
+	return 0;
+}
+
+/* Returns an exit status.  If that is 0, *@error may still be an errno or a cut. */
+static int attach(struct learn *learn, int *error)
+{
+	uint64_t generation = 0;
+	const struct ipc_reader reader = { &generation, take_generation, skip_entry };
+	struct ipc_status status;
+	int code = EXIT_DONE;
+
+	*error = ipc_learn(learn->ipc, learn->group, PAST_THE_END, 1, &reader);
+	learn->found |= *error != -ENOENT;
+	if (!*error && !learn->follow && learn->generation && learn->generation != generation)
+		*error = -EIDRM;
+	if (*error)
+		return EXIT_DONE;
+	if (learn->sync)
+		code = barrier_catch_up(learn->ipc, learn->group, &status);
+	else
+		*error = ipc_status(learn->ipc, learn->group, &status);
+	if (!code && !*error)
+		code = check_log(learn, &status);
+	if (!code && !*error)
+		*error = adopt_log(learn, &status, generation);
+	return code;
 }
 
 /* The kernel's message may be lost (ipc_error_text()), and this one is needed. */
@@ -248,20 +251,33 @@ static int on_gap(struct learn *learn)
 }
 
 /* Nothing can be read now: true if that is to be tried again, after a pause. */
-static bool wait_on(struct learn *learn)
+static bool wait_on(struct learn *learn, unsigned int pause_ms)
 {
 	uint64_t limit_ms = settings.timeout_ms ? (uint64_t)settings.timeout_ms : WAIT_MS;
 	uint64_t now = now_us();
 
 	if (!learn->waits_us)
 		learn->waits_us = now;
-	if (now - learn->waits_us > limit_ms * 1000)
+	if ((settings.timeout_ms || !learn->follow) && now - learn->waits_us > limit_ms * 1000)
 		return false;
-	sleep_ms(RETRY_MS);
+	sleep_ms(pause_ms);
 	return true;
 }
 
-/* The group starts, or a value is damaged here and is being fetched from peers. */
+/* No more slots are available: report it if that is not because the log is idle. */
+static int on_end(struct learn *learn)
+{
+	struct ipc_status status;
+
+	if (ipc_status(learn->ipc, learn->group, &status))
+		return EXIT_DONE;
+	if (!learn->follow)
+		return staleness_check(&status);
+	staleness_watch(&learn->staleness, learn->group, &status);
+	return EXIT_DONE;
+}
+
+/* The group starts, it has no log id yet, or a corrupt value is being fetched from peers. */
 static int on_unready(struct learn *learn, int error)
 {
 	struct ipc_status status;
@@ -269,102 +285,97 @@ static int on_unready(struct learn *learn, int error)
 	if (learn->follow) {
 		learn->waits_us = 0;	/* the group is there */
 		sleep_ms(RETRY_MS);
-		return EXIT_DONE;
+		return on_end(learn);
 	}
-	if (wait_on(learn))
+	if (wait_on(learn, RETRY_MS))
 		return EXIT_DONE;
+	if (error == CUT_NO_ID)
+		return fail(EXIT_UNHEALTHY,
+			    "this node does not know its log id yet: retry after paxosctl wait %s ready",
+			    learn->group);
 	if (ipc_status(learn->ipc, learn->group, &status))
 		return ipc_fail(learn->ipc, error);
 	if (status.state == PAXOS_STATE_STARTING)
 		return fail(EXIT_UNHEALTHY,
 			    "group %s is starting and has read %u%% of its journal: retry after paxosctl wait %s ready",
 			    learn->group, status.progress, learn->group);
-	return fail(EXIT_UNHEALTHY,
-		    "slot %" PRIu64 " is corrupt on this node, and no peer has sent it yet: retry, or read it on another node; see paxosctl status %s",
-		    learn->cursor, learn->group);
+	if (learn->seeks_tail)
+		return fail(EXIT_UNHEALTHY, "one of the last slots " IS_CORRUPT, learn->group);
+	return fail(EXIT_UNHEALTHY, "slot %" PRIu64 " " IS_CORRUPT, learn->cursor, learn->group);
 }
 
-/* At the end of the local log: report it if the node cannot fetch the slots that follow. */
-static int on_end(struct learn *learn)
+/* A followed group is missing while its node is stopped, or while the module is reloaded. */
+static int on_absent(struct learn *learn, int error)
 {
-	struct ipc_status status;
-	bool stuck;
-
-	if (ipc_status(learn->ipc, learn->group, &status))
-		return EXIT_DONE;
-	if (!learn->lineage.known)
-		learn->lineage = status.lineage;
-	stuck = status.state == PAXOS_STATE_SNAPSHOT_NEEDED && status.snapshot > status.delivered;
-	if (stuck && !learn->follow)
-		return fail(EXIT_UNHEALTHY, STALE_LOG, status.snapshot, learn->group);
-	/* A peer that still has the slots may return, so --follow keeps waiting. */
-	if (stuck && !learn->warned)
-		warning(STALE_LOG, status.snapshot, learn->group);
-	learn->warned = stuck;
+	if (!learn->follow || !learn->found || !wait_on(learn, ABSENT_MS))
+		return ipc_fail(learn->ipc, error);
+	learn->attached = false;
+	staleness_watch(&learn->staleness, learn->group, NULL);
+	/* If this join fails, polling still finds the new slots. */
+	if (ipc_reconnect(learn->ipc))
+		ipc_learned_join(learn->ipc, learn->group);
 	return EXIT_DONE;
+}
+
+static int on_restart(struct learn *learn)
+{
+	learn->attached = false;
+	if (learn->follow || !learn->generation)
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "group %s was restarted; learn again from slot %" PRIu64,
+		    learn->group, last_slot(learn) + 1);
 }
 
 /* One dump from the cursor.  *@again: another is needed at once. */
 static int pull(struct learn *learn, bool *again)
 {
-	const struct ipc_reader reader = {
-		.context = learn,
-		.head = on_head,
-		.entry = on_entry,
-	};
+	const struct ipc_reader reader = { learn, on_head, on_entry };
 	uint64_t from = learn->cursor, count = learn->since_ms ? 0 : learn->count;
-	int error = ipc_learn(learn->ipc, learn->group, learn->cursor, count, &reader);
+	int error = 0, code = learn->attached ? EXIT_DONE : attach(learn, &error);
 
-	print_noops(learn);
+	if (code)
+		return code;
+	if (!error)
+		error = ipc_learn(learn->ipc, learn->group, learn->cursor, count, &reader);
+	printer_flush(&learn->printer);
 	*again = error;
-	if (error != -ENOENT && error != -ESHUTDOWN && error != -EAGAIN)
+	if (error != -ENOENT && error != -ESHUTDOWN && error != -EAGAIN && error != CUT_NO_ID)
 		learn->waits_us = 0;
 	switch (error) {
 	case 0:
-		if (learn->done || (learn->lineage.known && learn->cursor != from))
+		/* While slots arrive, a follower needs the status only to see an outage end. */
+		if (learn->done ||
+		    (learn->follow && learn->cursor != from && !learn->staleness.since_us))
 			return EXIT_DONE;
 		return on_end(learn);
 	case -EINTR:
 	case -ENOBUFS:
 		return EXIT_DONE;
-	case CUT_GENERATION:
-		return learn->follow ? check_cluster(learn) :
-			fail(EXIT_REFUSED, "group %s was restarted; learn again from slot %" PRIu64,
-			     learn->group, learn->cursor);
+	case -EIDRM:
+		return on_restart(learn);
+	case CUT_FIRST_SLOT:
+		sleep_ms(learn->id_tries++ ? RETRY_MS : 0);
+		learn->attached = false;
+		return EXIT_DONE;
 	case CUT_GAP:
 		return on_gap(learn);
 	case -ESTALE:
 		return on_trimmed(learn, error);
 	case -EAGAIN:
+	case CUT_NO_ID:
 		return on_unready(learn, error);
 	case -ENOENT:
 	case -ESHUTDOWN:
-		if (!learn->follow || !learn->generation)
-			break;
-		/* While a followed group is restarted its name may be missing for a while. */
-		return wait_on(learn) ? EXIT_DONE : ipc_fail(learn->ipc, error);
+		return on_absent(learn, error);
 	}
 	return ipc_fail(learn->ipc, error);
 }
 
-static int start_following(struct learn *learn)
-{
-	struct ipc_status status;
-	int error = ipc_learned_join(learn->ipc, learn->group);
-
-	if (!error)
-		error = ipc_status(learn->ipc, learn->group, &status);
-	if (error)
-		return ipc_fail(learn->ipc, error);
-	learn->lineage = status.lineage;
-	memcpy(learn->cluster, status.cluster, sizeof(learn->cluster));
-	return EXIT_DONE;
-}
-
 static int learn_all(struct learn *learn)
 {
-	bool again, gone = false;
-	int code = learn->follow ? start_following(learn) : EXIT_DONE;
+	int error = learn->follow ? ipc_learned_join(learn->ipc, learn->group) : 0;
+	int code = error ? ipc_fail(learn->ipc, error) : EXIT_DONE;
+	bool again = false, gone = false;
 
 	while (!code) {
 		code = pull(learn, &again);
@@ -382,28 +393,54 @@ static int learn_all(struct learn *learn)
 	return code;
 }
 
+static bool parse_log_id(struct value *value)
+{
+	return (!uuid_parse(value->text, value->field) && !uuid_is_null(value->field)) ||
+	       value_expects(value, "the log_id that learn --json prints");
+}
+
 #define OPTIONS_OF struct learn
 static const struct option_row learn_options[] = {
 	{ "from", "SLOT", "start here, not at the oldest slot", AS_NUMBER(cursor, 1, INT64_MAX) },
-	{ "count", "N", "stop after N slots", AS_NUMBER(count, 1, INT64_MAX) },
+	{ "tail", "N", "start at the last N values", AS_NUMBER(tail, 0, INT64_MAX) },
+	{ "count", "N", "stop after N slots, including no-ops", AS_NUMBER(count, 1, INT64_MAX) },
 	{ "follow", NULL, "keep printing new slots", AS_FLAG(follow) },
-	{ "raw", NULL, "print only the values, each followed by a newline", AS_FLAG(raw) },
-	{ "decode", NULL, "show the times and values of a libpaxos program", AS_FLAG(decode) },
+	{ "sync", NULL, "include every value acknowledged so far, or fail", AS_FLAG(sync) },
+	{ "log", "ID", "fail if the group has another log", AS(parse_log_id, saved_log) },
+	{ "raw", NULL, "print only the values, each followed by a newline", AS_FLAG(printer.raw) },
+	{ "null", NULL, "like --raw, but end each value with NUL", 'z', AS_FLAG(printer.null) },
+	{ "decode", NULL, "show the times and values of a libpaxos program",
+	  AS_FLAG(printer.decode) },
 	{ "since", "TIME", "decode, and start at 'YYYY-MM-DD HH:MM'",
 	  AS(decode_parse_time, since_ms) },
 	{ 0 },
 };
 
+/* Returns NULL if the options fit together. */
+static const char *conflict(const struct learn *learn, const struct args *args)
+{
+	if (args->force)
+		return "-f means --force, which learn does not accept: use --follow to wait for new values";
+	if (learn->printer.null && learn->printer.decode)
+		return "--null cannot be combined with --decode or --since";
+	if (learn->printer.raw && learn->printer.decode)
+		return "--raw cannot be combined with --decode or --since";
+	if (learn->seeks_tail && (learn->cursor || learn->since_ms))
+		return "--tail cannot be combined with --from or --since";
+	if (learn->seeks_tail && !learn->tail && !learn->follow)
+		return "--tail 0 prints only new values, so it needs --follow";
+	return NULL;
+}
+
 static int learn_run(const struct args *args)
 {
-	struct learn learn = { 0 };
+	struct learn learn = { .seeks_tail = args_has(args, "tail") };
 	int code = args_words(args, 1, 1) ?: args_store(args, &learn);
 
-	if (!code && args->force)
-		code = args_fail(args, "-f means --force, which learn does not accept: use --follow to wait for new values");
-	learn.decode |= !!learn.since_ms;
-	if (!code && learn.raw && learn.decode)
-		code = args_fail(args, "--raw cannot be combined with --decode or --since");
+	learn.printer.raw |= learn.printer.null;
+	learn.printer.decode |= !!learn.since_ms;
+	if (!code && conflict(&learn, args))
+		code = args_fail(args, "%s", conflict(&learn, args));
 	if (code)
 		return code;
 	learn.group = args->word[0];
