@@ -83,6 +83,15 @@ before() { # scene [application]
 # Pause as a person would, so that the nodes' views have settled when the output is compared.
 settled_on() { sleep 0.6 && on "$@"; }
 
+# The guide's command has read the whole log, and its position leads to the next value.
+consumer_resumes() {
+	local slot log
+	read -r slot log </hosts/1/position && on 1 'paxosctl propose kv later' &&
+		on 1 "paxosctl -j learn kv --count $slot | cmp - entries && grep hello entries" &&
+		[ "$(on 2 "paxosctl learn kv --raw --sync --from $((slot + 1)) --log $log")" = later ] &&
+		on 1 'rm position entries'
+}
+
 key_id() { on 1 'paxosctl -j status kv' | grep -o '"key":"[0-9a-f]\{8\}"'; }
 
 # A key's id depends on the cluster, so after a recovery only the file shows a rotation.
@@ -164,6 +173,7 @@ after() { # scene
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
 	trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
+	resume-a-consumer) consumer_resumes && reusable=true ;;
 	install-a-snapshot) works "1 2 3" ;;	# trimmed and without a key, so not reusable
 	back-up) works "1 2 3" && restore_backup ;;
 	read-the-status) on_each "2 3" 'paxosctl up kv' && works "1 2 3" ;;
