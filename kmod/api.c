@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The API for other kernel code, declared in include/linux/paxos.h.  learners.c has the rest.
+ * The API for other kernel code, declared in include/linux/paxos.h.  calls.c and learners.c have
+ * the rest.
  *
  * Proposals, barriers and commands become requests on the group's queue (request.c), and queries
  * read the published status.  This file owns only the requests that it allocates.  Each function
@@ -27,18 +28,9 @@
 
 #define CALLERS_RESERVE	256	/* requests; see callers_limit() */
 
-/* One request of a kernel caller. */
-struct call {
-	struct paxos_request request;
-	struct paxos_group *group;	/* valid until the request is completed */
-	struct module *owner;		/* module of @done; pinned until @done has returned */
-	paxos_done_fn done;
-	void *ctx;
-};
-
 /* The request of a caller that sleeps.  The caller and the completion callback share it. */
 struct sync_call {
-	struct call call;		/* must be first: call_free() frees the whole struct */
+	struct paxos_call call;		/* must be first: call_free() frees the whole struct */
 	refcount_t refs;
 	struct completion answered;
 };
@@ -305,11 +297,10 @@ int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *i
 
 static void call_done(struct paxos_request *request)
 {
-	struct call *call = container_of(request, struct call, request);
+	struct paxos_call *call = container_of(request, struct paxos_call, request);
 
 	atomic_dec(&call->group->queue.callers);
-	call->done(call->ctx, request->error, request->slot);
-	module_put(call->owner);
+	paxos_calls_answer(call);
 	kfree(call);
 }
 
@@ -320,11 +311,11 @@ static u32 timeout_ms(unsigned long timeout)
 	return timeout ? jiffies_to_msecs(min(timeout, limit)) : PAXOS_TIMEOUT_DEFAULT_MS;
 }
 
-/* @size is the size of either struct call or struct sync_call. */
-static struct call *call_new(struct paxos_group *group, enum paxos_kind kind,
-			     unsigned long timeout, size_t size, gfp_t gfp)
+/* @size is the size of either struct paxos_call or struct sync_call. */
+static struct paxos_call *call_new(struct paxos_group *group, enum paxos_kind kind,
+				   unsigned long timeout, size_t size, gfp_t gfp)
 {
-	struct call *call = kzalloc(size, gfp);
+	struct paxos_call *call = kzalloc(size, gfp);
 
 	if (!call)
 		return NULL;
@@ -338,16 +329,17 @@ static struct call *call_new(struct paxos_group *group, enum paxos_kind kind,
 /*
  * Safe in atomic context if @call was allocated there, because its value then came from kmalloc().
  */
-static void call_free(struct call *call)
+static void call_free(struct paxos_call *call)
 {
 	paxos_buf_put(call->request.value);
 	kfree(call);
 }
 
-static struct call *proposal_new(struct paxos_group *group, const struct paxos_proposal *proposal,
-				 size_t size, gfp_t gfp)
+static struct paxos_call *proposal_new(struct paxos_group *group,
+				       const struct paxos_proposal *proposal, size_t size,
+				       gfp_t gfp)
 {
-	struct call *call = call_new(group, PAXOS_KIND_PROPOSE, proposal->timeout, size, gfp);
+	struct paxos_call *call = call_new(group, PAXOS_KIND_PROPOSE, proposal->timeout, size, gfp);
 
 	if (!call)
 		return NULL;
@@ -380,7 +372,7 @@ static bool is_reserved(const struct paxos_group *group, enum paxos_kind kind)
 		kind == PAXOS_KIND_INSTALLED);
 }
 
-static int submit_call(struct call *call)
+static int submit_call(struct paxos_call *call)
 {
 	struct paxos_group *group = call->group;
 	LIST_HEAD(requests);
@@ -392,7 +384,8 @@ static int submit_call(struct call *call)
 	/* The callback may run at once, and put the last reference to the group. */
 	rcu_read_lock();
 	if (atomic_inc_return(&group->queue.callers) <= callers_limit(call->request.kind))
-		err = paxos_queue_add(&group->queue, &requests);
+		err = call->callback.done ? paxos_calls_add(call, &requests) :
+					    paxos_queue_add(&group->queue, &requests);
 	if (err)
 		atomic_dec(&group->queue.callers);
 	else
@@ -404,15 +397,14 @@ static int submit_call(struct call *call)
 /*
  * Submit @call, and arrange for @done to get its outcome.  @call is NULL if its allocation failed.
  */
-static int submit_async(struct call *call, struct module *owner, paxos_done_fn done, void *ctx)
+static int submit_async(struct paxos_call *call, struct module *owner, paxos_done_fn done,
+			void *ctx)
 {
 	int err = done ? -ENODEV : -EINVAL;
 
 	if (!call)
 		return -ENOMEM;
-	call->owner = owner;
-	call->done = done;
-	call->ctx = ctx;
+	call->callback = (struct paxos_callback) { .done = done, .ctx = ctx, .owner = owner };
 	if (!done || !try_module_get(owner))
 		goto free;
 	err = submit_call(call);
@@ -441,14 +433,15 @@ static int check_proposal(const struct paxos_proposal *proposal)
  * @done: called exactly once if this returns 0, and otherwise never.  It runs in process context
  *	with no lock held, possibly before this returns.  It may call this function again, and may
  *	put the group.  It must not wait for another proposal or sleep for long, because it blocks
- *	the group's other work
+ *	the group's other work.  Use paxos_cancel() before freeing what it needs
  * @ctx: passed to @done
  *
  * Context: any that @gfp allows.
  * Return: 0: the proposal was queued; -EINVAL: @done is NULL, the value is empty, or only one of
  * client and sequence is set; -EMSGSIZE: the value is longer than PAXOS_VALUE_MAX; -ENOMEM;
- * -ENOBUFS: the group has too many requests in flight; -ENODEV: the owner module is being unloaded;
- * -ESHUTDOWN: the group was deleted; -EPERM: it has `kernel = machine`.
+ * -ENOBUFS: the group has too many requests in flight; -ENODEV: the caller's module is being
+ * unloaded, or paxos_cancel() is cancelling such requests; -ESHUTDOWN: the group was deleted;
+ * -EPERM: it has `kernel = machine`.
  */
 int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *proposal,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
@@ -457,7 +450,7 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
 
 	if (err)
 		return err;
-	return submit_async(proposal_new(group, proposal, sizeof(struct call), gfp),
+	return submit_async(proposal_new(group, proposal, sizeof(struct paxos_call), gfp),
 			    proposal->owner, done, ctx);
 }
 
@@ -478,8 +471,8 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
 int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct module *owner,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
 {
-	return submit_async(call_new(group, PAXOS_KIND_BARRIER, timeout, sizeof(struct call), gfp),
-			    owner, done, ctx);
+	return submit_async(call_new(group, PAXOS_KIND_BARRIER, timeout, sizeof(struct paxos_call),
+				     gfp), owner, done, ctx);
 }
 
 static void sync_call_put(struct sync_call *sync_call)
@@ -502,7 +495,7 @@ static void sync_call_done(struct paxos_request *request)
  * Submit @call and wait for its outcome.  @call is part of a struct sync_call, or NULL if its
  * allocation failed.
  */
-static int submit_and_wait(struct call *call, u64 *slot)
+static int submit_and_wait(struct paxos_call *call, u64 *slot)
 {
 	struct sync_call *sync_call = container_of(call, struct sync_call, call);
 	int err;
@@ -588,8 +581,8 @@ int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
 /* Run a trim or a snapshot installation on this node, and wait for it with the longest timeout. */
 static int run_command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
 {
-	struct call *call = call_new(group, kind, msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS),
-				     sizeof(struct sync_call), GFP_KERNEL);
+	struct paxos_call *call = call_new(group, kind, msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS),
+					   sizeof(struct sync_call), GFP_KERNEL);
 
 	might_sleep();
 	if (call)
@@ -635,7 +628,7 @@ int paxos_snapshot_installed(struct paxos_group *group, u64 slot)
 static int change_claim(struct paxos_group *group, enum paxos_kind kind, const char *name, u64 slot,
 			unsigned long timeout, u64 *trimmed)
 {
-	struct call *call;
+	struct paxos_call *call;
 
 	might_sleep();
 	if (!name || !paxos_name_valid(name) || slot >= PAXOS_SLOT_LIMIT)

@@ -25,6 +25,7 @@ EXPORT_SYMBOL_GPL(paxos_group_permits);
 EXPORT_SYMBOL_GPL(paxos_group_identity);
 EXPORT_SYMBOL_GPL(paxos_propose_async);
 EXPORT_SYMBOL_GPL(paxos_barrier_async);
+EXPORT_SYMBOL_GPL(paxos_cancel);
 EXPORT_SYMBOL_GPL(paxos_propose);
 EXPORT_SYMBOL_GPL(paxos_barrier);
 EXPORT_SYMBOL_GPL(paxos_trim);

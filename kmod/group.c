@@ -124,6 +124,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	INIT_WORK(&group->end_work, end_work);
 	paxos_container_init(&group->container, request->confined);
 	paxos_queue_init(&group->queue);
+	paxos_calls_init(&group->calls);
 	paxos_announcer_init(&group->announcer);
 	paxos_server_init(&group->server);
 	paxos_channels_init(&group->channels);
@@ -436,7 +437,7 @@ unlist:
 	mutex_unlock(&pn->lock);
 free_group:
 	free_parts(group);
-	kfree_rcu(group, rcu);
+	paxos_group_drop(group);
 put_module:
 	module_put(THIS_MODULE);
 	return err;

@@ -18,6 +18,7 @@
 #include <linux/wait.h>
 #include <linux/workqueue.h>
 
+#include "calls.h"
 #include "container.h"
 #include "core/format/datagram.h"
 #include "core/replica.h"
@@ -104,6 +105,7 @@ struct paxos_group {
 	bool known;			/* @cluster and @node are valid and were checked */
 
 	struct hlist_node by_name;	/* see groups.c */
+	struct hlist_node in_memory;	/* likewise */
 	struct rcu_head rcu;
 	struct kref refs;
 	/*
@@ -116,6 +118,7 @@ struct paxos_group {
 	u8 progress;			/* progress of the replay, in percent */
 
 	struct paxos_queue queue;
+	struct paxos_calls calls;
 	struct paxos_budgets budgets;
 	struct paxos_published published;
 	struct paxos_server server;
@@ -246,6 +249,7 @@ void paxos_group_drop(struct paxos_group *group);
 int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 		       const struct paxos_group_request *request, struct netlink_ext_ack *extack);
 void paxos_group_unlist(struct paxos_net *pn, struct paxos_group *group);
+struct paxos_group *paxos_group_next(struct paxos_group *group);
 
 /* group.c */
 int paxos_group_create(struct net *net, struct paxos_group_request *request,

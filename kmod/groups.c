@@ -30,6 +30,10 @@ unsigned int paxos_net_id;
 static DEFINE_HASHTABLE(names, 8);
 static DEFINE_SPINLOCK(names_lock);	/* serializes changes */
 
+/* All groups that are not freed yet, newest first.  Kernel callers may still use a deleted one. */
+static HLIST_HEAD(in_memory);
+static DEFINE_SPINLOCK(in_memory_lock);	/* IRQ-safe */
+
 /* Return this module's state for @net. */
 struct paxos_net *paxos_net(struct net *net)
 {
@@ -39,7 +43,11 @@ struct paxos_net *paxos_net(struct net *net)
 static void free_group(struct kref *refs)
 {
 	struct paxos_group *group = container_of(refs, struct paxos_group, refs);
+	unsigned long flags;
 
+	spin_lock_irqsave(&in_memory_lock, flags);
+	hlist_del_init(&group->in_memory);
+	spin_unlock_irqrestore(&in_memory_lock, flags);
 	kfree_rcu(group, rcu);
 }
 
@@ -47,6 +55,26 @@ static void free_group(struct kref *refs)
 void paxos_group_drop(struct paxos_group *group)
 {
 	kref_put(&group->refs, free_group);
+}
+
+/*
+ * Iterate over all groups, including deleted ones: exchange the reference to @group for one to the
+ * next group.  NULL begins and ends the iteration.  Process context.
+ */
+struct paxos_group *paxos_group_next(struct paxos_group *group)
+{
+	struct paxos_group *next;
+
+	spin_lock_irq(&in_memory_lock);
+	next = hlist_entry_safe(group ? group->in_memory.next : in_memory.first,
+				struct paxos_group, in_memory);
+	hlist_for_each_entry_from(next, in_memory)
+		if (kref_get_unless_zero(&next->refs))
+			break;
+	spin_unlock_irq(&in_memory_lock);
+	if (group)
+		paxos_group_drop(group);
+	return next;
 }
 
 static u32 name_hash(const struct net *net, const char *name)
@@ -124,6 +152,9 @@ int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 	spin_lock(&names_lock);
 	hash_add_rcu(names, &group->by_name, name_hash(group->net, group->name));
 	spin_unlock(&names_lock);
+	spin_lock_irq(&in_memory_lock);
+	hlist_add_head(&group->in_memory, &in_memory);
+	spin_unlock_irq(&in_memory_lock);
 	pn->count++;
 unlock:
 	mutex_unlock(&pn->lock);

@@ -17,6 +17,7 @@
 #include "disk/log.h"
 #include "group.h"
 #include "learners.h"
+#include "unload.h"
 
 #define SLOTS_PER_RUN	64u		/* maximum slots in one run of the work item */
 #define RETRY_DELAY	(HZ / 20)	/* delay before a slot is retried after -EAGAIN */
@@ -145,11 +146,11 @@ static void learn_work(struct work_struct *work)
 	int more = 1;
 	u32 i;
 
-	if (learner->ended)
+	if (READ_ONCE(learner->ended))
 		return;
 	if (learner->queue == paxos_storage_workqueue)
 		paxos_memory_begin(&learner->group->pins);
-	for (i = 0; i < SLOTS_PER_RUN && more > 0; i++)
+	for (i = 0; i < SLOTS_PER_RUN && more > 0 && !READ_ONCE(learner->ended); i++)
 		more = learn_one(learner);
 	if (more > 0) {
 		queue_delayed_work(learner->queue, &learner->work, 0);
@@ -157,7 +158,7 @@ static void learn_work(struct work_struct *work)
 		/* A callback deferred the slot, or the slot is temporarily unreadable. */
 		queue_delayed_work(learner->queue, &learner->work, RETRY_DELAY);
 	} else if (more < 0) {
-		learner->ended = true;
+		WRITE_ONCE(learner->ended, true);
 		if (learner->ops->stopped)
 			learner->ops->stopped(learner->ctx, more);
 		else
@@ -167,6 +168,53 @@ static void learn_work(struct work_struct *work)
 	paxos_memory_end(memory);
 }
 
+static bool belongs_to(const void *object, const struct module *module)
+{
+	const struct paxos_learner *learner = object;
+	const struct paxos_learner_ops *ops = learner->ops;
+
+	return paxos_within(learner, module) || paxos_within(ops, module) ||
+	       paxos_within(ops->value, module) || paxos_within(ops->trimmed, module) ||
+	       paxos_within(ops->stopped, module);
+}
+
+/* Return the next learner of @module after @learner, or the first one if that is NULL. */
+static struct paxos_learner *next_of(struct paxos_learners *learners, struct paxos_learner *learner,
+				     const struct module *module)
+{
+	spin_lock(&learners->lock);
+	learner = list_prepare_entry(learner, &learners->list, node);
+	list_for_each_entry_continue(learner, &learners->list, node)
+		if (belongs_to(learner, module))
+			goto found;
+	learner = NULL;
+found:
+	spin_unlock(&learners->lock);
+	return learner;
+}
+
+/* End the callbacks of the learners of @module, which can no longer stop them itself. */
+void paxos_learners_silence(struct paxos_group *group, const struct module *module)
+{
+	struct paxos_learner *learner = NULL;
+
+	while ((learner = next_of(&group->learners, learner, module))) {
+		WRITE_ONCE(learner->ended, true);
+		cancel_delayed_work_sync(&learner->work);
+	}
+}
+
+/* Stop the learners of @module.  Return their number. */
+unsigned int paxos_learners_drop(struct paxos_group *group, const struct module *module)
+{
+	struct paxos_learner *learner;
+	unsigned int count;
+
+	for (count = 0; (learner = next_of(&group->learners, NULL, module)); count++)
+		paxos_learn_stop(learner);
+	return count;
+}
+
 /**
  * paxos_learn_start - follow the log of a group
  * @group: the group; a reference is held until paxos_learn_stop()
@@ -174,7 +222,8 @@ static void learn_work(struct work_struct *work)
  * @learner: has @ops and @ctx set; owned by paxos.ko until paxos_learn_stop() returns
  *
  * Context: process.
- * Return: 0; -EINVAL: @from is 0, or there is no value(); -ESHUTDOWN: the group was deleted.
+ * Return: 0; -EINVAL: @from is 0, or there is no value(); -ESHUTDOWN: the group was deleted;
+ * -ENODEV: the caller's module has failed to load, or has exited.
  */
 int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner *learner)
 {
@@ -192,6 +241,8 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	spin_lock(&learners->lock);
 	if (learners->closed) {
 		err = -ESHUTDOWN;
+	} else if (paxos_unloading(belongs_to, learner)) {
+		err = -ENODEV;
 	} else {
 		kref_get(&group->refs);
 		list_add_tail(&learner->node, &learners->list);

@@ -9,6 +9,7 @@
 /* A result of paxos_learners_read().  It is positive because a device can return any errno. */
 #define PAXOS_NOT_YET	1
 
+struct module;
 struct paxos_chosen;
 struct paxos_group;
 
@@ -21,6 +22,8 @@ struct paxos_learners {
 void paxos_learners_init(struct paxos_learners *learners);
 void paxos_learners_wake(struct paxos_group *group);
 void paxos_learners_close(struct paxos_group *group);
+void paxos_learners_silence(struct paxos_group *group, const struct module *module);
+unsigned int paxos_learners_drop(struct paxos_group *group, const struct module *module);
 int paxos_learners_read(struct paxos_group *group, u64 slot, struct paxos_chosen *chosen,
 			u64 *first);
 

@@ -14,6 +14,7 @@
 
 #include "group.h"
 #include "netlink/family.h"
+#include "unload.h"
 
 static int __net_init netns_init(struct net *net)
 {
@@ -84,11 +85,16 @@ static int __init paxos_init(void)
 	err = paxos_handover_register();
 	if (err)
 		goto unregister_pernet;
-	err = paxos_nl_register();
+	err = paxos_unload_register();
 	if (err)
 		goto unregister_handover;
+	err = paxos_nl_register();
+	if (err)
+		goto unregister_unload;
 	return 0;
 
+unregister_unload:
+	paxos_unload_unregister();
 unregister_handover:
 	paxos_handover_unregister();
 unregister_pernet:
@@ -101,6 +107,7 @@ destroy_workqueues:
 static void __exit paxos_exit(void)
 {
 	paxos_nl_unregister();
+	paxos_unload_unregister();
 	paxos_handover_unregister();
 	unregister_pernet_device(&net_operations);
 	destroy_workqueues();

@@ -12,7 +12,9 @@
  */
 #include "../include/linux/paxos.h"
 #include "extack.h"
+#include "group.h"
 #include "pins.h"
+#include "unload.h"
 
 void paxos_pins_init(struct paxos_pins *pins)
 {
@@ -60,4 +62,29 @@ bool paxos_pins_owner(struct paxos_pins *pins, char *name, size_t size)
 		strscpy(name, pins->owner->name, size);
 	spin_unlock(&pins->lock);
 	return owned;
+}
+
+static struct paxos_user *first_pin_of(struct paxos_pins *pins, const struct module *module)
+{
+	struct paxos_user *user;
+
+	spin_lock(&pins->lock);
+	list_for_each_entry(user, &pins->users, node)
+		if (paxos_within(user, module) || paxos_within(user->name, module))
+			goto found;
+	user = NULL;
+found:
+	spin_unlock(&pins->lock);
+	return user;
+}
+
+/* Remove the pins that refer to the memory of @module.  Return their number. */
+unsigned int paxos_pins_drop(struct paxos_group *group, const struct module *module)
+{
+	struct paxos_user *user;
+	unsigned int count;
+
+	for (count = 0; (user = first_pin_of(&group->pins, module)); count++)
+		paxos_group_unpin(group, user);
+	return count;
 }

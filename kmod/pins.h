@@ -7,8 +7,10 @@
 #include <linux/sched.h>
 #include <linux/spinlock.h>
 
+struct module;
 struct netlink_ext_ack;
 struct nlattr;
+struct paxos_group;
 struct paxos_user;
 
 struct paxos_pins {
@@ -43,5 +45,6 @@ int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 		     struct netlink_ext_ack *extack);
 void paxos_pins_force_close(struct paxos_pins *pins);
 bool paxos_pins_owner(struct paxos_pins *pins, char *name, size_t size);
+unsigned int paxos_pins_drop(struct paxos_group *group, const struct module *module);
 
 #endif /* _PAXOS_PINS_H */

@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * API of paxos.ko for other kernel code.  See the kernel-doc at each
- * definition in kmod/api.c and kmod/learners.c.
+ * definition in kmod/api.c, kmod/calls.c and kmod/learners.c.
+ *
+ * A module must stop its learners, cancel its requests and remove its pins, both in its exit
+ * function and when its init fails.  paxos.ko removes any that are left before the module is freed,
+ * and logs a warning.  It makes no further callback then, but until then a callback may run and use
+ * data that the module has already freed.
  */
 #ifndef _LINUX_PAXOS_H
 #define _LINUX_PAXOS_H
@@ -24,8 +29,9 @@ struct paxos_group;
  * @client: 0; or a client id, so that retries of @sequence through any node are
  *	deduplicated, within the limits described at PAXOS_PROPOSAL_A_CLIENT
  * @sequence: the client's sequence number, starting at 1; must be 0 if @client is 0
- * @owner: THIS_MODULE, which then cannot be unloaded until its paxos_done_fn has returned; or NULL
- *	if the caller cannot be unloaded before then anyway
+ * @owner: normally NULL; call paxos_cancel() before unloading.  With THIS_MODULE, rmmod fails until
+ *	the paxos_done_fn has returned, which without a quorum takes until the timeout.  That does
+ *	not keep a module whose init fails, so its error path needs paxos_cancel() either way
  */
 struct paxos_proposal {
 	const void *value;
@@ -50,6 +56,8 @@ struct paxos_proposal {
  * Called exactly once, in process context, with no lock held.  It may call paxos_propose_async()
  * again, and may put the group.  It must not call a function that waits for the group, such as
  * paxos_propose(), which normally fails with -EDEADLK there.
+ *
+ * A request that paxos_cancel() ends gets -EINTR, and its outcome is unknown.
  */
 typedef void (*paxos_done_fn)(void *ctx, int err, u64 slot);
 
@@ -167,6 +175,7 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
 int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot);
 int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct module *owner,
 			gfp_t gfp, paxos_done_fn done, void *ctx);
+void paxos_cancel(struct paxos_group *group, paxos_done_fn done, void *ctx);
 int paxos_trim(struct paxos_group *group, u64 slot);
 int paxos_snapshot_installed(struct paxos_group *group, u64 slot);
 int paxos_claim_set(struct paxos_group *group, const char *name, u64 slot, unsigned long timeout,

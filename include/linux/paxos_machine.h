@@ -3,6 +3,9 @@
  * Replicated state machines for kernel code.  The caller applies updates, and saves and restores
  * its state.  paxos.ko orders the updates, trims the log and brings other hosts up to date.  See
  * the kernel-doc at each definition in kmod/machine/api.c.
+ *
+ * A module must close its machines, both in its exit function and when its init fails.  paxos.ko
+ * closes any that are left before the module is freed, and logs a warning.
  */
 #ifndef _LINUX_PAXOS_MACHINE_H
 #define _LINUX_PAXOS_MACHINE_H

@@ -8,6 +8,7 @@
 #include <linux/vmalloc.h>
 
 #include "../group.h"
+#include "../unload.h"
 #include "driver.h"
 
 static DEFINE_HASHTABLE(machines, 8);
@@ -47,6 +48,72 @@ void paxos_machines_forget(struct net *net)
 	spin_unlock(&machines_lock);
 }
 
+static bool belongs_to(const void *object, const struct module *module)
+{
+	const struct paxos_machine_ops *ops = object;
+
+	return paxos_within(ops->name, module) || paxos_within(ops->apply, module) ||
+	       paxos_within(ops->save, module) || paxos_within(ops->restore, module) ||
+	       paxos_within(ops->changed, module) || paxos_within(ops->parse, module);
+}
+
+/* Return a machine of @module with a new reference, or NULL. */
+static struct paxos_machine *get_machine_of(const struct module *module, bool also_closed)
+{
+	struct paxos_machine *machine;
+	unsigned int i;
+
+	spin_lock(&machines_lock);
+	hash_for_each(machines, i, machine, by_net) {
+		if (belongs_to(&machine->sm.ops, module) &&
+		    (also_closed || !READ_ONCE(machine->closed))) {
+			kref_get(&machine->refs);
+			goto found;
+		}
+	}
+	machine = NULL;
+found:
+	spin_unlock(&machines_lock);
+	return machine;
+}
+
+/* End the callbacks of @machine, and refuse further calls.  This may be repeated. */
+static void silence(struct paxos_machine *machine)
+{
+	WRITE_ONCE(machine->closed, true);
+	mutex_lock(&machine->mutex);
+	paxos_driver_detach(machine);
+	mutex_unlock(&machine->mutex);
+	spin_lock_irq(&machine->lock);
+	machine->sm.shared.refusal = -ECANCELED;
+	spin_unlock_irq(&machine->lock);
+	wake_up_all(&machine->wait);
+}
+
+/* End the callbacks of the machines of @module.  Its other callbacks may still use them. */
+void paxos_machines_silence(const struct module *module)
+{
+	struct paxos_machine *machine;
+
+	while ((machine = get_machine_of(module, false))) {
+		silence(machine);
+		paxos_driver_put(machine);
+	}
+}
+
+/* Close the machines of @module.  Return their number. */
+unsigned int paxos_machines_drop(const struct module *module)
+{
+	struct paxos_machine *machine;
+	unsigned int count;
+
+	for (count = 0; (machine = get_machine_of(module, true)); count++) {
+		paxos_machine_close(machine);
+		paxos_driver_put(machine);
+	}
+	return count;
+}
+
 static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, void *ctx)
 {
 	/* Padding that save() skips must not leak old memory into the log. */
@@ -83,7 +150,8 @@ static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, 
  *
  * Context: process, including pernet operations and notifiers under RTNL; may sleep.
  * Return: the machine, or an ERR_PTR(): -EINVAL: @group is not a valid name, or @ops is incomplete;
- * -EFBIG: @ops->state_max is too large; -EBUSY: the group has a machine; -ENOMEM.
+ * -EFBIG: @ops->state_max is too large; -EBUSY: the group has a machine; -ENOMEM; -ENODEV: the
+ * caller's module has failed to load, or has exited.
  */
 struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
 					 const struct paxos_machine_ops *ops, void *ctx)
@@ -104,6 +172,8 @@ struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
 	spin_lock(&machines_lock);
 	if (find_machine(net, group))
 		err = -EBUSY;
+	else if (paxos_unloading(belongs_to, ops))
+		err = -ENODEV;
 	else
 		hash_add(machines, &machine->by_net, (unsigned long)net);
 	spin_unlock(&machines_lock);
@@ -231,14 +301,7 @@ void paxos_machine_close(struct paxos_machine *machine)
 {
 	if (IS_ERR_OR_NULL(machine))
 		return;
-	WRITE_ONCE(machine->closed, true);
-	mutex_lock(&machine->mutex);
-	paxos_driver_detach(machine);
-	mutex_unlock(&machine->mutex);
-	spin_lock_irq(&machine->lock);
-	machine->sm.shared.refusal = -ECANCELED;
-	spin_unlock_irq(&machine->lock);
-	wake_up_all(&machine->wait);
+	silence(machine);
 	spin_lock(&machines_lock);
 	hash_del(&machine->by_net);
 	spin_unlock(&machines_lock);

@@ -7,6 +7,7 @@
 
 #include "view.h"
 
+struct module;
 struct net;
 struct paxos_group;
 struct paxos_machine;
@@ -44,5 +45,7 @@ void paxos_link_wake(struct paxos_machine_link *link);
 /* api.c */
 void paxos_machines_announce(struct net *net, const char *name);
 void paxos_machines_forget(struct net *net);
+void paxos_machines_silence(const struct module *module);
+unsigned int paxos_machines_drop(const struct module *module);
 
 #endif /* _PAXOS_MACHINE_LINK_H */

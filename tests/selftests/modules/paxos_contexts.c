@@ -87,6 +87,20 @@ static int call_barrier_async(const struct context *context)
 						 NULL));
 }
 
+static void cancelled(void *ctx, int err, u64 slot)
+{
+	answered(ctx, err == -EINTR || err == -EHOSTUNREACH ? 0 : err, slot);
+}
+
+static int call_cancel(const struct context *context)
+{
+	int err = paxos_barrier_async(group, TIMEOUT, NULL, context->gfp, cancelled, current);
+
+	count_request(err);
+	paxos_cancel(group, cancelled, current);
+	return err;
+}
+
 static int call_resume(const struct context *context)
 {
 	paxos_learn_resume(&follower);
@@ -243,6 +257,7 @@ static const struct {
 	{ PROCESS, call_permits },
 	{ PROCESS, call_learn_start },
 	{ SLEEP, call_pin },
+	{ SLEEP, call_cancel },
 	{ WAIT, call_open },
 	{ WAIT, call_sync },
 	{ WAIT, call_propose },
