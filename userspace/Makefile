@@ -151,7 +151,8 @@ completions = bash:$(datadir)/bash-completion/completions/paxosctl zsh:$(zshdir)
 	fish:$(datadir)/fish/vendor_completions.d/paxosctl.fish
 
 examples := Makefile $(notdir $(wildcard examples/*.c examples/*.py)) \
-	module/Makefile module/Kbuild module/paxos_blocklist.c module/paxos_tail.c
+	module/Makefile module/Kbuild module/paxos_blocklist.c module/paxos_follow.c \
+	module/paxos_tail.c
 update_cache = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(LDCONFIG))
 systemctl = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(SYSTEMCTL) $1 || :)
 units := paxos@.service paxos-shutdown.service paxos-metrics.service paxos-metrics.timer

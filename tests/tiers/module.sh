@@ -62,7 +62,7 @@ add_tier none large-journals 240 "On a disk of 125 MB/s, a trim reads at most 8 
 need history symbol-versions
 
 cluster_parts="load errors cluster loss partition consumer contexts limits"
-interface_parts="config netlink gid examples swarm follow"
+interface_parts="config netlink gid examples unload swarm follow"
 
 # These flood a node, occupy the CPU or need a virtio disk.
 realtime_parts="load keys flushes sleep why"
@@ -122,7 +122,7 @@ tier_protocol-long() {
 tier_storage-long() { selftests stock "$(sized lab long)" "$(sized 1200 14400)" "logwrites flips"; }
 
 tier_debug() {
-	selftests debug small 3600 "$cluster_parts swarm hostile locks-smoke teardown" || return
+	selftests debug small 3600 "$cluster_parts unload swarm hostile locks-smoke teardown" || return
 	[ -z "${LONG-}" ] || selftests debug long 21600 "load hostile teardown"
 }
 

@@ -1,0 +1,112 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# Callers that fail to load or are unloaded (modules/paxos_unload.c), and the example that follows
+# a group through its restarts.
+
+unload_rounds=$(per_size 10 10 30 200)
+
+# The kernel log is kept for no_warning, so each test reads it from a mark.
+mark_log() { echo "unload: mark" >/dev/kmsg; }
+since_mark() { dmesg | awk '/unload: mark/ { n = 0 } { l[n++] = $0 } END { while (i < n) print l[i++] }'; }
+was_logged() { since_mark | grep -E "$1"; }
+
+fails_to_load() { refuses 113 'No route to host' at 1 insmod /paxos_unload.ko fail=1 "$@"; }
+comes_and_goes() { at 1 insmod /paxos_unload.ko "$@" && rmmod paxos_unload; }
+
+# leaves REGEX ROUNDS COMMAND...: paxos.ko removes these leftovers.
+leaves() {
+	local i
+	mark_log
+	for ((i = 0; i < $2; i++)); do
+		"${@:3}" || return
+	done
+	was_logged "module paxos_unload left behind: .*$1" && lacks FAILED since_mark
+}
+
+leaves_nothing() { # rounds command...
+	local i
+	mark_log
+	for ((i = 0; i < $1; i++)); do
+		"${@:2}" || return
+	done
+	lacks 'FAILED|left behind' since_mark
+}
+
+unload_cases() { # description timeout_ms
+	local all=proposals,barriers,learner,machine,pin
+	ok "$1, a failed init leaves proposals that pin it" \
+		leaves 'requests [1-8],' 2 fails_to_load use=proposals owned=1 timeout_ms="$2"
+	ok "$1, a failed init leaves barriers" \
+		leaves 'requests [1-8],' 2 fails_to_load use=barriers timeout_ms="$2"
+	ok "$1, a failed init leaves everything" leaves 'learners 1, machines 1, pins 1' \
+		"$unload_rounds" fails_to_load use=$all owned=1 timeout_ms=30
+	ok "$1, an exit leaves everything" \
+		leaves 'learners 1, machines 1, pins 1' 2 comes_and_goes use=$all timeout_ms="$2"
+	ok "$1, a failed init cancels" \
+		leaves_nothing 2 fails_to_load use=proposals,barriers owned=1 cancel=1
+	ok "$1, an exit does not wait for timeouts" \
+		leaves_nothing 2 comes_and_goes use=proposals,barriers cancel=1
+	ok "$1, an exit cancels callbacks that submit again" leaves_nothing "$unload_rounds" \
+		comes_and_goes use=proposals,barriers cancel=1 timeout_ms=30
+}
+
+cancel_checks() { leaves_nothing 1 comes_and_goes use=checks && was_logged 'checks done'; }
+
+# Busybox's insmod tries a second time, and then finds no group.
+learner_of_deleted_group() {
+	mark_log
+	refuses 19 'No such device' at 1 insmod /paxos_unload.ko fail=1 use=learner,deletion &
+	comes_true 60 was_logged 'waiting for the deletion' && stop_node 1 && wait $! &&
+		since_mark | grep -A 9 'stopped() returns' | grep 'left behind: .*learners 1'
+}
+
+start_machine_group() {
+	paxosctl format "$(disk_of 4)" --cluster new --node 1 --voters 1 --force >/dev/null &&
+		px 1 group add sm --device "$(disk_of 4)" --listen 127.0.0.1:7401 --kernel machine \
+			--insecure
+}
+
+counted() { comes_true 60 is "$1" cat /sys/module/paxos_follow/parameters/values; }
+
+follows_later_group() {
+	at 1 insmod /paxos_follow.ko group=kv && format_disks 3 && start_cluster 3 &&
+		px 2 -t 60 propose kv one && counted 2
+}
+
+# Each attachment adds a greeting.
+follows_restart() {
+	stop_node 1 && px 2 -t 60 propose kv two && start_node 1 3 && counted 4
+}
+
+refuses_other_log() {
+	mark_log
+	stop_cluster 3 && format_disks 3 && start_cluster 3 &&
+		seq 10 | px 1 -t 60 propose kv --lines >/dev/null &&
+		comes_true 60 was_logged 'has another log' && counted 4 && rmmod paxos_follow
+}
+
+follower_leaves_alone() {
+	mark_log
+	at 1 insmod /paxos_follow.ko group=kv &&
+		comes_true 60 lacks '^0$' cat /sys/module/paxos_follow/parameters/values &&
+		rmmod paxos_follow && was_logged 'greeting is not confirmed' &&
+		lacks 'left behind' since_mark
+}
+
+[ -e /sys/module/paxos ] || insmod /paxos.ko
+network_up 3
+for node in 1 2 3; do
+	stop_node $node 2>/dev/null
+done
+ok "the example is loaded before its group" follows_later_group
+ok "it resumes after a restart, and counts each value once" follows_restart
+ok "it refuses another log" refuses_other_log
+ok "start a group for a state machine" start_machine_group
+ok "a cancellation selects its requests, and needs no engine" cancel_checks
+unload_cases "with a quorum" 10000
+ok "stop the other nodes" eval 'stop_node 2 && stop_node 3'
+ok "the example is unloaded without a quorum" follower_leaves_alone
+unload_cases "without a quorum" 1000
+ok "a failed init leaves the learner of a deleted group" learner_of_deleted_group
+ok "stop the machine's group" px 1 group del sm
+ok "no callback ran in a module that was gone" no_warning
