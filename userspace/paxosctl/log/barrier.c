@@ -17,6 +17,17 @@
 
 #define POLL_US 2000
 
+/* A barrier changes nothing, so its outcome is not unknown if the group stops. */
+static int await_barrier(const struct queued *queued, struct ipc_result *result)
+{
+	int error = queued_await(queued, ipc_barrier(queued->ipc, queued->group, queued->timeout_ms),
+				 result);
+
+	if (!error && result->error == ESHUTDOWN)
+		return fail(EXIT_REFUSED, "the group was stopped on this node");
+	return queued_judge(queued, error, result);
+}
+
 int barrier_catch_up(struct ipc *ipc, const char *group, struct ipc_status *status)
 {
 	char reason[STATUS_REASON_MAX];
@@ -25,7 +36,7 @@ int barrier_catch_up(struct ipc *ipc, const char *group, struct ipc_status *stat
 	int code, error;
 
 	queued_start(&queued, ipc, group, PAXOS_TIMEOUT_DEFAULT_MS);
-	code = queued_end(&queued, ipc_barrier(ipc, group, queued.timeout_ms), &result);
+	code = await_barrier(&queued, &result);
 	if (code)
 		return code;
 	for (; !(error = ipc_status(ipc, group, status)); usleep(POLL_US)) {
@@ -52,7 +63,7 @@ static int barrier_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
-	code = queued_end(&queued, ipc_barrier(ipc, queued.group, queued.timeout_ms), &result);
+	code = await_barrier(&queued, &result);
 	if (code)
 		return code;
 	took_us = now_us() - queued.start_us;
