@@ -352,7 +352,8 @@ static struct paxos_call *proposal_new(struct paxos_group *group,
 	call->request.data = memcpy(call->request.value->data, proposal->value, proposal->length);
 	call->request.length = proposal->length;
 	call->request.client = proposal->client;
-	call->request.sequence = proposal->sequence;
+	call->request.sequence = proposal->sequence & ~PAXOS_ORDERED;
+	call->request.ordered = proposal->sequence & PAXOS_ORDERED;
 	return call;
 }
 
@@ -418,7 +419,8 @@ free:
 
 static int check_proposal(const struct paxos_proposal *proposal)
 {
-	if (!proposal->length || !proposal->value || !proposal->client != !proposal->sequence)
+	if (!proposal->length || !proposal->value || !proposal->client != !proposal->sequence ||
+	    proposal->sequence == PAXOS_ORDERED)
 		return -EINVAL;
 	return proposal->length > PAXOS_VALUE_MAX ? -EMSGSIZE : 0;
 }

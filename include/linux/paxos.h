@@ -21,6 +21,13 @@ struct module;
 struct net;
 struct paxos_group;
 
+/*
+ * A flag in a client's sequence number.  The value is then delivered only after that of the
+ * previous number, so the client's values are in the log in order and without a gap.  Set it in
+ * each of them, and submit them in order.
+ */
+#define PAXOS_ORDERED	(1ull << 63)
+
 /**
  * struct paxos_proposal - a value to propose
  * @value: the bytes to propose; copied before paxos_propose_async() returns
@@ -28,7 +35,8 @@ struct paxos_group;
  * @timeout: in jiffies; 0 means the default of ten seconds
  * @client: 0; or a client id, so that retries of @sequence through any node are
  *	deduplicated, within the limits described at PAXOS_PROPOSAL_A_CLIENT
- * @sequence: the client's sequence number, starting at 1; must be 0 if @client is 0
+ * @sequence: the client's sequence number, starting at 1, optionally with PAXOS_ORDERED; must be 0
+ *	if @client is 0
  * @owner: normally NULL; call paxos_cancel() before unloading.  With THIS_MODULE, rmmod fails until
  *	the paxos_done_fn has returned, which without a quorum takes until the timeout.  That does
  *	not keep a module whose init fails, so its error path needs paxos_cancel() either way
@@ -45,19 +53,20 @@ struct paxos_proposal {
 /**
  * typedef paxos_done_fn - completion callback of a proposal or a barrier
  * @ctx: as given to paxos_propose_async() or paxos_barrier_async()
- * @err: 0; -ETIMEDOUT, -EIO (suspended), -ESHUTDOWN or -ESTALE (the sequence is too
- *	old, or the client was evicted): the outcome is unknown; -EHOSTUNREACH: withdrawn
- *	before it left this node, which is never reported for a proposal with a client;
- *	-ENOSPC: this attempt was refused, but another attempt with the same client and
- *	sequence may still be chosen.  For a barrier: -EHOSTUNREACH (no majority
- *	confirmed it in time), -ESHUTDOWN
- * @slot: if @err is 0, the slot that the value was chosen in, or the barrier's slot
+ * @err: the outcome of this attempt; another one with the same client and sequence may still be
+ *	chosen.  Chosen: 0, and -EALREADY (an ordered value was delivered earlier).  Never chosen:
+ *	-EHOSTUNREACH (withdrawn; never with a client), -ENOSPC (the journal is full),
+ *	-EOPNOTSUPP (order needs log format 5) and -ECANCELED (only in netlink's streams).
+ *	Unknown: -ETIMEDOUT, -ESHUTDOWN, -EIO (suspended), -EINTR (paxos_cancel()), -ESTALE (the
+ *	sequence is too old, or the client was evicted), -ENOLINK (the value before an ordered one
+ *	is not in the log), and any other error.  For a barrier: 0, -EHOSTUNREACH (no majority
+ *	confirmed it in time), -ESHUTDOWN or -EINTR
+ * @slot: if @err is 0, the slot that the value was chosen in, or the barrier's slot.  With
+ *	-EALREADY, the client's newest delivered sequence number
  *
  * Called exactly once, in process context, with no lock held.  It may call paxos_propose_async()
  * again, and may put the group.  It must not call a function that waits for the group, such as
  * paxos_propose(), which normally fails with -EDEADLK there.
- *
- * A request that paxos_cancel() ends gets -EINTR, and its outcome is unknown.
  */
 typedef void (*paxos_done_fn)(void *ctx, int err, u64 slot);
 

@@ -243,7 +243,7 @@ static void answer(void *ctx, int err, u64 slot)
 }
 
 /* Propose as a client and wait. */
-static u64 propose_as(u64 client, u64 sequence)
+static u64 propose_expecting(u64 client, u64 sequence, int expected)
 {
 	struct paxos_proposal proposal = {
 		.value = "client",
@@ -262,8 +262,13 @@ static u64 propose_as(u64 client, u64 sequence)
 		wait_for_completion(&answered.done);
 		err = answered.err;
 	}
-	check(!err, "a client's proposal", err);
+	check(err == expected, "a client's proposal", err);
 	return answered.slot;
+}
+
+static u64 propose_as(u64 client, u64 sequence)
+{
+	return propose_expecting(client, sequence, 0);
 }
 
 static void retries_are_safe(void)
@@ -272,6 +277,9 @@ static void retries_are_safe(void)
 
 	check(propose_as(client, 1) == first, "a client's retry got another slot", 0);
 	check(propose_as(client, 2) != first, "a client's next proposal got the same slot", 0);
+	propose_expecting(client, 4 | PAXOS_ORDERED, -ENOLINK);
+	propose_as(client, 3 | PAXOS_ORDERED);
+	propose_as(client, 4 | PAXOS_ORDERED);
 }
 
 /* What our learner was handed. */
