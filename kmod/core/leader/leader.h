@@ -219,6 +219,9 @@ struct paxos_source {
 	u8 turn;			/* how many followers were skipped as too slow */
 	u32 shunned;			/* the followers that recently lagged or did not answer */
 	u64 shunned_us;			/* when the last of them was added */
+	u32 faulty;			/* those with a faulty link in this period or the last */
+	u32 faulty_now;			/* those with one in this period */
+	u64 period_us;			/* when this period began */
 	u64 lag, lag_us;		/* the slots that this node lacked, and when */
 	u64 leader_us;			/* the last tick with a link to a leader */
 	u64 ballot, ballot_us;		/* that leader's ballot, and the first such tick with it */
@@ -296,6 +299,7 @@ void paxos_survey_view(const struct paxos_replica *r, struct paxos_view *v);
 /* route.c */
 void paxos_route_tick(struct paxos_replica *r);
 bool paxos_route_suits(const struct paxos_replica *r, unsigned int via, bool any_length);
+bool paxos_route_is_faulty(const struct paxos_replica *r, unsigned int via, unsigned int leader);
 
 /* detour.c */
 bool paxos_detour_overdue(struct paxos_replica *r, unsigned int hop);

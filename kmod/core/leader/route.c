@@ -5,7 +5,8 @@
  *
  * Each node reports its round trip to the leader in its HELLOs.  The way through a follower is
  * longer than the direct one by at most twice that time, so a node can judge it without trying it.
- * Safety depends on none of this.
+ * A round trip shows neither bandwidth nor loss.  For those, a learner relies on the results of the
+ * voters' survey, which their HELLOs also carry.  Safety depends on none of this.
  *
  * This file owns r->distance, and runs on a tick.
  */
@@ -46,6 +47,17 @@ static bool is_working_follower(const struct paxos_replica *r, unsigned int i)
 	       paxos_health_can_vote(r, i) && !r->peer[i].summary.stopping;
 }
 
+/* The round trip between the leader and its nearest follower; 0: unknown. */
+static u32 nearest_follower_us(const struct paxos_replica *r)
+{
+	u32 nearest_us = 0, i;
+
+	for (i = 0; i < r->members; i++)
+		if (is_working_follower(r, i))
+			nearest_us = lower_us(nearest_us, r->peer[i].summary.leader_rtt_us);
+	return nearest_us;
+}
+
 /*
  * May this node reach the leader through member @via?  Unless @any_length is set, that must not
  * take much longer than the fastest possible commit, which needs the leader's nearest follower.
@@ -53,14 +65,36 @@ static bool is_working_follower(const struct paxos_replica *r, unsigned int i)
 bool paxos_route_suits(const struct paxos_replica *r, unsigned int via, bool any_length)
 {
 	u64 added_us = 2ull * r->peer[via].summary.leader_rtt_us;
-	u32 nearest_us = 0, i;
 
 	if (!is_working_follower(r, via))
 		return false;
 	if (any_length || !paxos_much_less(r->distance.rtt_us, added_us))
 		return true;
-	for (i = 0; i < r->members; i++)
-		if (is_working_follower(r, i))
-			nearest_us = lower_us(nearest_us, r->peer[i].summary.leader_rtt_us);
-	return !paxos_much_less((u64)r->distance.rtt_us + nearest_us, added_us);
+	return !paxos_much_less((u64)r->distance.rtt_us + nearest_follower_us(r), added_us);
+}
+
+/* Is this node at a remote site with member @via?  Every other route then shares its long link. */
+static bool shares_site(const struct paxos_replica *r, unsigned int via)
+{
+	const struct paxos_path *path = paxos_reliable(&r->paths, via);
+
+	return path && path->control.rtt.min_us &&
+	       paxos_much_less(path->control.rtt.min_us, r->distance.rtt_us) &&
+	       paxos_much_less(nearest_follower_us(r), r->distance.rtt_us);
+}
+
+/*
+ * Does the way through follower @via have a faulty link that another way avoids?  That needs a
+ * @leader with healthy links to a majority, or else its own link may be the cause.  A voter names
+ * only its worst link, so a follower also counts as faulty if it has no healthy majority itself.
+ */
+bool paxos_route_is_faulty(const struct paxos_replica *r, unsigned int via, unsigned int leader)
+{
+	const struct paxos_summary *lead = &r->peer[leader].summary, *own = &r->peer[via].summary;
+
+	if (!is_working_follower(r, via) || !lead->reach.cost_us || lead->reach.fault)
+		return false;
+	return (lead->bad_link.to == r->member[via].node ||
+		own->bad_link.to == r->member[leader].node ||
+		(own->bad_link.fault && own->reach.fault)) && !shares_site(r, via);
 }

@@ -18,6 +18,7 @@
 #define KEEP_TIMEOUTS	2u	/* a source is kept without a leader, to spare the next one */
 #define SHUN_TIMEOUTS	5u	/* a source that lagged or did not answer is avoided */
 #define LAG_TIMEOUTS	5u	/* between two measurements of this node's lag */
+#define FAULT_TIMEOUTS	10u	/* a follower is avoided after its link's fault, or twice as long */
 
 static bool has_passed(const struct paxos_replica *r, u64 since_us, u32 timeouts)
 {
@@ -36,7 +37,8 @@ static bool may_feed(const struct paxos_replica *r, int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
 
-	return paxos_route_suits(r, i, false) && !(r->source.shunned & paxos_bit(i)) &&
+	return paxos_route_suits(r, i, false) &&
+	       !((r->source.shunned | r->source.faulty) & paxos_bit(i)) &&
 	       peer->summary.feeds && r->paths.link[i].acknowledges && !paxos_never_leads(r, i) &&
 	       (peer->leader_ballot == r->leader_ballot || !has_passed(r, r->source.ballot_us, 1));
 }
@@ -88,6 +90,23 @@ static void judge_source(struct paxos_replica *r, unsigned int source)
 	s->lag_us = r->now_us;
 }
 
+/* Remember each fault for a while, so that one which comes and goes moves the learners once. */
+static void note_faults(struct paxos_replica *r, unsigned int leader)
+{
+	struct paxos_source *s = &r->source;
+	unsigned int i;
+
+	if (has_passed(r, s->period_us, FAULT_TIMEOUTS)) {
+		s->faulty = s->faulty_now;
+		s->faulty_now = 0;
+		s->period_us = r->now_us;
+	}
+	for (i = 0; i < r->members; i++)
+		if (paxos_route_is_faulty(r, i, leader))
+			s->faulty_now |= paxos_bit(i);
+	s->faulty |= s->faulty_now;
+}
+
 /* Make member @source this node's source, or none if that is -1. */
 static void set_source(struct paxos_replica *r, int source)
 {
@@ -123,6 +142,7 @@ void paxos_source_tick(struct paxos_replica *r)
 	}
 	if (has_passed(r, s->shunned_us, SHUN_TIMEOUTS))
 		s->shunned = 0;
+	note_faults(r, leader);
 	if (paxos_source(r) >= 0)
 		judge_source(r, paxos_source(r));
 	/* An older leader sends every member its ACCEPTs. */

@@ -255,6 +255,92 @@ static void a_distant_follower_feeds_only_distant_learners(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[B].id);
 }
 
+/* The voters' surveys find the links of @thin to have little bandwidth, for @timeouts. */
+static void survey_finds(struct lab *lab, u32 thin, u32 timeouts)
+{
+	static const struct paxos_link_quality good = { .cost_us = 100 };
+	static const struct paxos_link_quality bad = {
+		.cost_us = 160000, .fault = PAXOS_LINK_BANDWIDTH,
+	};
+	u32 ms;
+	u8 i, k;
+
+	for (ms = 0; ms < timeouts * timeout_ms(lab); ms += STEP_MS) {
+		for (i = A; i <= C; i++) {
+			replica(lab, i)->survey.wanted_until_us = ~0ull;
+			for (k = A; k <= C; k++)
+				if (k != i)
+					peer_of(lab, i, k)->link = (struct paxos_link_survey) {
+						.result = thin & (paxos_bit(i) | paxos_bit(k)) ?
+							  bad : good,
+						.rounds = 1, .round.sent_us = lab->now_us,
+					};
+		}
+		pass(lab, STEP_MS);
+	}
+}
+
+static u32 fed_by(struct lab *lab, u8 node)
+{
+	return paxos_count(replica(lab, node)->feeds.following);
+}
+
+static void a_source_with_a_faulty_link_is_left_until_it_stays_healthy(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	int i;
+
+	survey_finds(lab, paxos_bit(B), 2);
+	for (i = 0; i < 3; i++) {
+		KUNIT_EXPECT_EQ(test, fed_by(lab, C), 3);
+		survey_finds(lab, 0, 8);
+		KUNIT_EXPECT_EQ(test, fed_by(lab, C), 3);
+		survey_finds(lab, paxos_bit(B), 1);
+	}
+	KUNIT_EXPECT_EQ(test, propose(lab, "x"), FOLLOWERS);
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL);
+	survey_finds(lab, 0, 22);
+	KUNIT_EXPECT_EQ(test, fed_by(lab, B), 2);
+}
+
+static void the_leader_replaces_the_only_source_if_that_has_a_faulty_link(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	paxos_replica_set_never_leads(replica(lab, C), true);
+	survey_finds(lab, paxos_bit(B), 2);
+	KUNIT_EXPECT_EQ(test, propose(lab, "x"), FOLLOWERS | LEARNERS);
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL);
+}
+
+/* The followers report their links to A as bad, but A would be the worst source of all. */
+static void sources_are_kept_if_all_links_of_the_leader_are_faulty(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	survey_finds(lab, paxos_bit(A), 2);
+	KUNIT_EXPECT_EQ(test, replica(lab, B)->survey.bad_link.to, lab->node[A].id);
+	KUNIT_EXPECT_EQ(test, propose(lab, "x"), FOLLOWERS);
+	KUNIT_EXPECT_EQ(test, holders(lab, "x"), ALL);
+	KUNIT_EXPECT_EQ(test, fed_by(lab, B), 2);
+}
+
+static void a_learner_behind_the_same_faulty_link_keeps_its_source(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	struct paxos_replica *f = replica(lab, F);
+
+	set_leader_rtt(lab, B, 80000);
+	set_leader_rtt(lab, C, 1000);
+	set_leader_rtt(lab, D, 80000);
+	set_leader_rtt(lab, F, 80000);
+	paxos_paths_open(&f->paths, paxos_source(f))->control.rtt.min_us = 100;
+	pass(lab, 3 * timeout_ms(lab));
+	survey_finds(lab, paxos_bit(B), 2);
+	KUNIT_EXPECT_EQ(test, f->source.node, lab->node[B].id);
+	KUNIT_EXPECT_EQ(test, replica(lab, D)->source.node, lab->node[C].id);
+}
+
 static void a_tie_breaker_is_not_a_source(struct kunit *test)
 {
 	struct lab *lab = group(test, 3);
@@ -380,6 +466,10 @@ static struct kunit_case source_cases[] = {
 	KUNIT_CASE(a_learner_that_reaches_no_follower_uses_the_leader),
 	KUNIT_CASE(a_source_that_is_too_slow_is_replaced),
 	KUNIT_CASE(a_distant_follower_feeds_only_distant_learners),
+	KUNIT_CASE(a_source_with_a_faulty_link_is_left_until_it_stays_healthy),
+	KUNIT_CASE(the_leader_replaces_the_only_source_if_that_has_a_faulty_link),
+	KUNIT_CASE(sources_are_kept_if_all_links_of_the_leader_are_faulty),
+	KUNIT_CASE(a_learner_behind_the_same_faulty_link_keeps_its_source),
 	KUNIT_CASE(a_tie_breaker_is_not_a_source),
 	KUNIT_CASE(older_voters_are_not_relied_on),
 	KUNIT_CASE(a_new_leader_passes_its_learners_on),
