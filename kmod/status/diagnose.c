@@ -25,6 +25,43 @@ u8 paxos_diagnose_room(const struct paxos_group *group)
 	return group->fx->journal_filling ? PAXOS_ROOM_FULL : PAXOS_ROOM_OK;
 }
 
+/* The name of the claim that prevents automatic trimming, or NULL. */
+const char *paxos_diagnose_blocking_claim(const struct paxos_group *group)
+{
+	const struct paxos_super_claim *claim = paxos_retain_blocker(group);
+
+	return claim ? claim->name : NULL;
+}
+
+/*
+ * Are three quarters of the space for values used, and who must free some?  The answer is not a
+ * reason.  Equal journals fill up together, and any reason fails the health check that load
+ * balancers use, so they would drop all hosts of a group that still works.
+ */
+enum paxos_filling paxos_diagnose_filling(const struct paxos_group *group)
+{
+	const struct paxos_retain *retain = &group->retain;
+	const char *claim;
+	u64 saved;
+
+	if (!paxos_journal_uses(group->journal, 6))
+		return PAXOS_FILLING_NONE;
+	if (group->exclusive)
+		return PAXOS_FILLING_MANAGED;
+	claim = paxos_diagnose_blocking_claim(group);
+	if (claim)
+		return paxos_is_application(claim) ? PAXOS_FILLING_MANAGED :
+						     PAXOS_FILLING_UNTRIMMED;
+	if (paxos_retain_unsaved(group, &saved) || paxos_retain_keeps_copy(group))
+		return PAXOS_FILLING_MANAGED;
+	if (paxos_retain_makes_room(retain))
+		return PAXOS_FILLING_NONE;
+	/* After a start, it takes a moment to learn whether any member has an application. */
+	if (retain->saved.own || retain->saved.unknown || !group->reports.informed)
+		return PAXOS_FILLING_MANAGED;
+	return PAXOS_FILLING_UNTRIMMED;
+}
+
 /* Replace the reason; returns its length. */
 __printf(3, 4)
 static size_t set_reason(struct paxos_view *view, enum paxos_reason code, const char *format, ...)

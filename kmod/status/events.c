@@ -13,6 +13,7 @@
 #include "../group.h"
 #include "../netlink/family.h"
 #include "../trace.h"
+#include "diagnose.h"
 #include "events.h"
 #include "notices.h"
 
@@ -106,14 +107,6 @@ static void report_leader(struct paxos_group *group, const struct paxos_view *vi
 	send_event(group, &event);
 }
 
-/* The name of the claim that prevents automatic trimming, or NULL. */
-static const char *blocking_claim(const struct paxos_group *group)
-{
-	const struct paxos_super_claim *claim = paxos_retain_blocker(group);
-
-	return claim ? claim->name : NULL;
-}
-
 static void report_room(struct paxos_group *group)
 {
 	struct paxos_group_event event = {
@@ -125,31 +118,26 @@ static void report_room(struct paxos_group *group)
 		return;
 	group->events.room = event.now;
 	if (event.now != PAXOS_ROOM_OK)
-		event.text = blocking_claim(group);
+		event.text = paxos_diagnose_blocking_claim(group);
 	send_event(group, &event);
 }
 
-/*
- * Warn at three quarters of the usable space, unless retain can trim the log.  Warn again only
- * after the usage has dropped to one half.
- */
+/* Send the event and log the warning once each, until the usage has dropped to one half. */
 static void report_filling(struct paxos_group *group)
 {
 	struct paxos_group_event event = { .type = PAXOS_HAPPENED_FILLING };
-	u64 saved;
+	u8 filling = group->published.filling, *reported = &group->events.filling;
 
 	if (!paxos_journal_uses(group->journal, 4))
-		group->events.filling = false;
-	if (group->events.filling || !paxos_journal_uses(group->journal, 6))
+		*reported = PAXOS_FILLING_NONE;
+	if (filling <= *reported)
 		return;
-	event.text = blocking_claim(group);
-	if (event.text)
-		paxos_notice_claim(group->name, event.text);
-	else if (paxos_retain_makes_room(&group->retain) && !paxos_retain_unsaved(group, &saved) &&
-		 !paxos_retain_keeps_copy(group))
-		return;
-	group->events.filling = true;
-	send_event(group, &event);
+	event.text = paxos_diagnose_blocking_claim(group);
+	if (filling == PAXOS_FILLING_UNTRIMMED)
+		paxos_notice_untrimmed(group->name, event.text);
+	if (*reported == PAXOS_FILLING_NONE)
+		send_event(group, &event);
+	*reported = filling;
 }
 
 static void report_slots(struct paxos_group *group, const struct paxos_view *view)

@@ -20,7 +20,7 @@ struct paxos_reported_peer {
 struct paxos_events {
 	u64 sequence;			/* number of the newest event; 0: none was sent */
 	bool has_baseline;		/* the fields below were set from an earlier view */
-	bool filling;			/* FILLING was sent, and usage has not dropped to half */
+	u8 filling;			/* highest enum paxos_filling since usage was below half */
 	u8 state, role, room;		/* 0: not reported yet */
 	u16 leader;
 	u32 damaged;

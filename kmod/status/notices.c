@@ -41,10 +41,15 @@ void paxos_notice_leader(const char *group, u16 node)
 		pr_info_ratelimited("group %s: no leader is known\n", group);
 }
 
-void paxos_notice_claim(const char *group, const char *claim)
+/* Log that the journal will become full.  @claim prevents trimming, unless it is NULL. */
+void paxos_notice_untrimmed(const char *group, const char *claim)
 {
-	pr_warn("group %s: the journal is filling up because claim %s prevents trimming\n",
-		group, claim);
+	if (claim)
+		pr_warn("group %s: the journal is filling up because claim %s prevents trimming\n",
+			group, claim);
+	else
+		pr_warn("group %s: the journal is filling up because nothing trims the log; see paxosctl status\n",
+			group);
 }
 
 /*

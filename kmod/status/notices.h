@@ -16,7 +16,7 @@ struct paxos_quiet {
 
 bool paxos_notice_due(struct paxos_quiet *quiet, const struct paxos_notice *notice, u64 now_us);
 void paxos_notice_leader(const char *group, u16 node);
-void paxos_notice_claim(const char *group, const char *claim);
+void paxos_notice_untrimmed(const char *group, const char *claim);
 void paxos_notice_print(const char *group, u16 self, const struct paxos_notice *notice);
 const char *paxos_refused_why(u8 why);
 

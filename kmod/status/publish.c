@@ -58,6 +58,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 		published->stalled_ms = paxos_progress_update(group, &published->view);
 		paxos_diagnose_view(group, &published->view);
 		published->room = paxos_diagnose_room(group);
+		published->filling = paxos_diagnose_filling(group);
 		published->trim_due = paxos_journal_uses(group->journal, 4);
 		published->single_copy = paxos_retain_single_copy(group);
 	}

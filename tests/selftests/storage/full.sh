@@ -95,7 +95,64 @@ is_only_read() { # barriers
 		px 1 -t 60 propose kv "read again" >/dev/null && stop_node 1
 }
 
+# A small journal has space for about 250 of these values.
+large_values() { yes "$(printf %032000d 0)" | head -n "$1" | px 1 propose kv --lines >/dev/null; }
+fullness() { px 1 stats --prometheus | awk '/^paxos_journal_fullness/ { print int($NF * 100) }'; }
+lone_voter() { small_disks 1 && start_node 1 1 && is_well 1 && kernel_listens; }
+warnings() { dmesg | grep -c 'journal is filling up' || true; }
+
+fill_to() { # percent
+	while (($(fullness) < $1)); do large_values 10 || return; done
+	sleep 0.2
+}
+
+is_quiet() { is 0 warnings; }
+
+warns() { # text
+	kernel_said "$1" && px 1 status kv --check && large_values 20 && is 1 warnings
+}
+
+raw_log_warns() { lone_voter && fill_to 68 && is_quiet && fill_to 75 && warns 'nothing trims'; }
+
+trim_ends_the_warning() {
+	px 1 trim kv "$(chosen 1)" && kernel_listens && sleep 1 && is_quiet && stop_node 1
+}
+
+application_does_not_warn() {
+	lone_voter && px 1 claim set kv libpaxos 1 -f && fill_to 80 && is_quiet &&
+		stop_node 1 && start_node 1 1 && is_well 1 && sleep 2 && is_quiet && stop_node 1
+}
+
+retain_warns_of_a_claim() {
+	local i
+	options="--retain 100000" lone_voter || return
+	for ((i = 0; i < 10; i++)); do large_values 30 && is_quiet || return; done
+	px 1 claim set kv backup "$(field 1 first)" && fill_to 75 && warns 'because claim backup' &&
+		stop_node 1
+}
+
+# The figures are those of "Plan a deployment" in deploy.md.
+each_value_takes() { # bytes, seconds between values
+	local before i
+	sleep 1 && px 1 propose kv first >/dev/null && sleep "$2" && before=$(field 1 used) || return
+	for ((i = 0; i < 10; i++)); do px 1 propose kv value >/dev/null && sleep "$2" || return; done
+	is "$1" echo $((($(field 1 used) - before) / 10))
+}
+
 . ./hosts.sh
+begin "journal space for each value"
+ok "format three small disks" small_disks 3
+ok "start on them" start_cluster 3
+ok "a small value takes 4 KiB" each_value_takes 4096 0.1
+ok "in a quiet log it takes 8 KiB" each_value_takes 8192 1
+ok "stop the three" stop_cluster 3
+
+begin "a journal that nothing trims"
+ok "a raw log warns once, while values still fit" raw_log_warns
+ok "the warning ends with a trim" trim_ends_the_warning
+ok "a node with an application does not warn" application_does_not_warn
+ok "a node with retain warns only if a claim prevents the trim" retain_warns_of_a_claim
+
 begin "full journals"
 ok "format three small disks" small_disks 3
 ok "start on them" start_cluster 3
