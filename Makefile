@@ -70,6 +70,10 @@ headers:
 modules: headers
 	$(if $(word 2,$(CURDIR)),$(error kbuild cannot work in a path with spaces; move $(CURDIR)))
 	$(MAKE) -C $(KERNELDIR) M=$(CURDIR) modules
+	@[ -n "$(DESTDIR)" ] || [ "$(RELEASE)" = "$$(uname -r)" ] || \
+		echo "paxos.ko was built for kernel $(RELEASE), but $$(uname -r) is running." \
+			"To load it here, run apt-get install linux-headers-$$(uname -r)," \
+			"and repeat this command." >&2
 
 tools:
 	$(MAKE) -C userspace
@@ -89,9 +93,6 @@ install: all
 	$(MAKE) -C $(KERNELDIR) M=$(CURDIR) INSTALL_MOD_PATH=$(DESTDIR) $(unsigned) modules_install
 	userspace/packaging/install-devel $(devel)
 	$(if $(DESTDIR),,depmod $(RELEASE))
-	@[ -n "$(DESTDIR)" ] || [ "$(RELEASE)" = "$$(uname -r)" ] || \
-		echo "paxos.ko was built for kernel $(RELEASE), but $$(uname -r) is running." \
-			"Run apt-get install linux-headers-$$(uname -r), then make install again."
 	$(MAKE) -C userspace install DESTDIR=$(DESTDIR) prefix=$(prefix)
 
 uninstall: headers
