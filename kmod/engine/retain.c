@@ -228,7 +228,10 @@ static bool is_server(const struct paxos_group *group, u32 i)
 	return saved->serving & paxos_bit(i) || (peer->voter && !peer->never_leads);
 }
 
-/* Roles are not durable.  Among three voters, a second tie-breaker would leave no tolerance. */
+/*
+ * The view has no role for a peer that has not been heard since this node's start.  Among three
+ * voters, a second tie-breaker would leave no tolerance.
+ */
 static bool may_be_tie_breaker(const struct paxos_group *group, u32 i)
 {
 	const struct paxos_view *view = &group->published.view;
