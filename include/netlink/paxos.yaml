@@ -1489,6 +1489,13 @@ attribute-sets:
           The last known settings of the members, also of those that are down.
           An array of struct paxos_profile (include/paxos/profile.h), which
           begins with this node and may have unused entries
+      -
+        name: untrimmed
+        type: u8
+        doc: >-
+          Present and 1 if FULLNESS is at least 750, and neither this node nor
+          an application will free space. Unlike a REASON, it does not mean that
+          the node is unhealthy
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-

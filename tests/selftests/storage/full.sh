@@ -106,16 +106,19 @@ fill_to() { # percent
 	sleep 0.2
 }
 
-is_quiet() { is 0 warnings; }
+is_quiet() { is 0 warnings && lacks "nothing trims" px 1 status kv; }
 
 warns() { # text
-	kernel_said "$1" && px 1 status kv --check && large_values 20 && is 1 warnings
+	kernel_said "$1" && px 1 status kv --check &&
+		refuses 4 'nothing trims the log' px 1 status kv --check --strict &&
+		refuses 0 'paxosctl resize kv' px 1 status kv && large_values 20 && is 1 warnings
 }
 
 raw_log_warns() { lone_voter && fill_to 68 && is_quiet && fill_to 75 && warns 'nothing trims'; }
 
 trim_ends_the_warning() {
-	px 1 trim kv "$(chosen 1)" && kernel_listens && sleep 1 && is_quiet && stop_node 1
+	px 1 trim kv "$(chosen 1)" && kernel_listens && sleep 1 && is_quiet &&
+		px 1 status kv --check --strict && stop_node 1
 }
 
 application_does_not_warn() {

@@ -165,6 +165,8 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 	if (old)
 		fprintf(file, "; the group from before the recovery seems to run at %s",
 			address_print(old, address));
+	if (status->untrimmed)
+		fprintf(file, "; the journal is filling up and nothing trims the log");
 	if (status->single_copy)
 		fprintf(file, "; %s slots %" PRIu64 " to %" PRIu64,
 			status->voters < 5 ? "only one host has" : "too few hosts have",

@@ -289,7 +289,7 @@ static void say_room(json_t *list, const struct ipc_status *status)
 	if (!journal_full(status) && !journal_fills(status) &&
 	    status->reason_code != PAXOS_REASON_JOURNAL_FILLING && !blocked)
 		return;
-	if (journal_full(status))
+	if (journal_full(status) || status->untrimmed)
 		say(list, "to add space without discarding anything, run on each host: paxosctl resize %s --size %"
 		    PRIu64 "M", status->group, 2 * (status->disk_size >> 20));
 	if (log_is_reserved(status)) {
