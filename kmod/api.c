@@ -438,7 +438,7 @@ static int check_proposal(const struct paxos_proposal *proposal)
  *	the group's other work.  Use paxos_cancel() before freeing what it needs
  * @ctx: passed to @done
  *
- * Context: any that @gfp allows.
+ * Context: any that @gfp allows.  On PREEMPT_RT, not from a hard interrupt.
  * Return: 0: the proposal was queued; -EINVAL: @done is NULL, the value is empty, or only one of
  * client and sequence is set; -EMSGSIZE: the value is longer than PAXOS_VALUE_MAX; -ENOMEM;
  * -ENOBUFS: the group has too many requests in flight; -ENODEV: the caller's module is being

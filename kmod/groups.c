@@ -32,7 +32,7 @@ static DEFINE_SPINLOCK(names_lock);	/* serializes changes */
 
 /* All groups that are not freed yet, newest first.  Kernel callers may still use a deleted one. */
 static HLIST_HEAD(in_memory);
-static DEFINE_SPINLOCK(in_memory_lock);	/* IRQ-safe */
+static DEFINE_RAW_SPINLOCK(in_memory_lock);	/* a group may be put in any context */
 
 /* Return this module's state for @net. */
 struct paxos_net *paxos_net(struct net *net)
@@ -45,9 +45,9 @@ static void free_group(struct kref *refs)
 	struct paxos_group *group = container_of(refs, struct paxos_group, refs);
 	unsigned long flags;
 
-	spin_lock_irqsave(&in_memory_lock, flags);
+	raw_spin_lock_irqsave(&in_memory_lock, flags);
 	hlist_del_init(&group->in_memory);
-	spin_unlock_irqrestore(&in_memory_lock, flags);
+	raw_spin_unlock_irqrestore(&in_memory_lock, flags);
 	kfree_rcu(group, rcu);
 }
 
@@ -65,13 +65,13 @@ struct paxos_group *paxos_group_next(struct paxos_group *group)
 {
 	struct paxos_group *next;
 
-	spin_lock_irq(&in_memory_lock);
+	raw_spin_lock_irq(&in_memory_lock);
 	next = hlist_entry_safe(group ? group->in_memory.next : in_memory.first,
 				struct paxos_group, in_memory);
 	hlist_for_each_entry_from(next, in_memory)
 		if (kref_get_unless_zero(&next->refs))
 			break;
-	spin_unlock_irq(&in_memory_lock);
+	raw_spin_unlock_irq(&in_memory_lock);
 	if (group)
 		paxos_group_drop(group);
 	return next;
@@ -152,9 +152,9 @@ int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 	spin_lock(&names_lock);
 	hash_add_rcu(names, &group->by_name, name_hash(group->net, group->name));
 	spin_unlock(&names_lock);
-	spin_lock_irq(&in_memory_lock);
+	raw_spin_lock_irq(&in_memory_lock);
 	hlist_add_head(&group->in_memory, &in_memory);
-	spin_unlock_irq(&in_memory_lock);
+	raw_spin_unlock_irq(&in_memory_lock);
 	pn->count++;
 unlock:
 	mutex_unlock(&pn->lock);

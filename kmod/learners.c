@@ -22,6 +22,9 @@
 #define SLOTS_PER_RUN	64u		/* maximum slots in one run of the work item */
 #define RETRY_DELAY	(HZ / 20)	/* delay before a slot is retried after -EAGAIN */
 
+/* Keeps paxos_learn_resume() from queuing a learner that paxos_learn_stop() has cancelled. */
+static DEFINE_RAW_SPINLOCK(resume_lock);
+
 static void learn_work(struct work_struct *work);
 
 void paxos_learners_init(struct paxos_learners *learners)
@@ -254,13 +257,18 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 
 /**
  * paxos_learn_resume - immediately retry a slot that a learner deferred with -EAGAIN
- * @learner: a learner that was started and has not been stopped
+ * @learner: a learner that was started; nothing happens if it has been stopped
  *
  * Context: any.
  */
 void paxos_learn_resume(struct paxos_learner *learner)
 {
-	wake_learner(learner);
+	unsigned long flags;
+
+	raw_spin_lock_irqsave(&resume_lock, flags);
+	if (!READ_ONCE(learner->ended))
+		wake_learner(learner);
+	raw_spin_unlock_irqrestore(&resume_lock, flags);
 }
 
 /**
@@ -279,6 +287,9 @@ void paxos_learn_stop(struct paxos_learner *learner)
 	spin_lock(&group->learners.lock);
 	list_del(&learner->node);
 	spin_unlock(&group->learners.lock);
+	raw_spin_lock_irq(&resume_lock);
+	WRITE_ONCE(learner->ended, true);
+	raw_spin_unlock_irq(&resume_lock);
 	cancel_delayed_work_sync(&learner->work);
 	paxos_group_drop(group);
 }

@@ -6,7 +6,7 @@
  * A module must stop its learners, cancel its requests and remove its pins, both in its exit
  * function and when its init fails.  paxos.ko removes any that are left before the module is freed,
  * and logs a warning.  It makes no further callback then, but until then a callback may run and use
- * data that the module has already freed.
+ * data that the module has already freed.  It finds a pin only if that, or its name, is static data.
  */
 #ifndef _LINUX_PAXOS_H
 #define _LINUX_PAXOS_H
@@ -39,7 +39,8 @@ struct paxos_group;
  *	if @client is 0
  * @owner: normally NULL; call paxos_cancel() before unloading.  With THIS_MODULE, rmmod fails until
  *	the paxos_done_fn has returned, which without a quorum takes until the timeout.  That does
- *	not keep a module whose init fails, so its error path needs paxos_cancel() either way
+ *	not keep a module whose init fails, so its error path needs paxos_cancel() either way.
+ *	It must be the module of the paxos_done_fn
  */
 struct paxos_proposal {
 	const void *value;
@@ -67,6 +68,9 @@ struct paxos_proposal {
  * Called exactly once, in process context, with no lock held.  It may call paxos_propose_async()
  * again, and may put the group.  It must not call a function that waits for the group, such as
  * paxos_propose(), which normally fails with -EDEADLK there.
+ *
+ * With -EINTR, it runs inside paxos_cancel(): under that caller's locks, and possibly at the same
+ * time as another callback.  It should then submit nothing.
  */
 typedef void (*paxos_done_fn)(void *ctx, int err, u64 slot);
 

@@ -58,7 +58,7 @@ static bool belongs_to(const void *object, const struct module *module)
 }
 
 /* Return a machine of @module with a new reference, or NULL. */
-static struct paxos_machine *get_machine_of(const struct module *module, bool also_closed)
+static struct paxos_machine *get_machine_of(const struct module *module, bool also_silenced)
 {
 	struct paxos_machine *machine;
 	unsigned int i;
@@ -66,7 +66,7 @@ static struct paxos_machine *get_machine_of(const struct module *module, bool al
 	spin_lock(&machines_lock);
 	hash_for_each(machines, i, machine, by_net) {
 		if (belongs_to(&machine->sm.ops, module) &&
-		    (also_closed || !READ_ONCE(machine->closed))) {
+		    (also_silenced || !READ_ONCE(machine->silenced))) {
 			kref_get(&machine->refs);
 			goto found;
 		}
@@ -83,6 +83,7 @@ static void silence(struct paxos_machine *machine)
 	WRITE_ONCE(machine->closed, true);
 	mutex_lock(&machine->mutex);
 	paxos_driver_detach(machine);
+	WRITE_ONCE(machine->silenced, true);
 	mutex_unlock(&machine->mutex);
 	spin_lock_irq(&machine->lock);
 	machine->sm.shared.refusal = -ECANCELED;

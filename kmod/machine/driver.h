@@ -35,6 +35,7 @@ struct paxos_machine {
 	struct paxos_group *engine;	/* @at.group, for callers that cannot take the mutex */
 
 	bool closed;			/* set without a lock, to make @work release the mutex */
+	bool silenced;			/* since then, no callback is running */
 
 	/* Protects the rest.  It is held across the callbacks, but never across disk I/O. */
 	struct mutex mutex;

@@ -46,8 +46,8 @@ unload_cases() { # description timeout_ms
 		leaves_nothing 2 fails_to_load use=proposals,barriers owned=1 cancel=1
 	ok "$1, an exit does not wait for timeouts" \
 		leaves_nothing 2 comes_and_goes use=proposals,barriers cancel=1
-	ok "$1, an exit cancels callbacks that submit again" leaves_nothing "$unload_rounds" \
-		comes_and_goes use=proposals,barriers cancel=1 timeout_ms=30
+	ok "$1, an exit cancels callbacks that submit again and resume a learner" \
+		leaves_nothing "$unload_rounds" comes_and_goes use=proposals,barriers,learner cancel=1 timeout_ms=30
 }
 
 cancel_checks() { leaves_nothing 1 comes_and_goes use=checks && was_logged 'checks done'; }
