@@ -59,7 +59,7 @@ ssh() { # hostN command...
 }
 
 # Substitutes: each host has its own copy of the example module.
-insmod() { command insmod "${1/#paxos_blocklist.ko//paxos_blocklis${PWD##*/}.ko}" "${@:2}"; }
+insmod() { command insmod "/${1/#paxos_blocklist.ko/paxos_blocklis${PWD##*/}.ko}" "${@:2}"; }
 rmmod() { command rmmod "${1/#paxos_blocklist/paxos_blocklis${PWD##*/}}"; }
 export -f systemctl scp ssh insmod rmmod
 

@@ -173,6 +173,9 @@ after() { # scene
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
 	trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
+	repeat-a-producer)
+		on 2 "paxosctl learn kv --sync --raw | grep ^order | cmp - <(seq -f 'order %g' 30)" &&
+			reusable=true ;;
 	resume-a-consumer) consumer_resumes && reusable=true ;;
 	install-a-snapshot) works "1 2 3" ;;	# trimmed and without a key, so not reusable
 	back-up) works "1 2 3" && restore_backup ;;
