@@ -174,7 +174,7 @@ after() { # scene
 	enable-encryption) works "1 2 3" && key_id ;;
 	trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
 	repeat-a-producer)
-		on 2 "paxosctl learn kv --sync --raw | grep ^order | cmp - <(seq -f 'order %g' 30)" &&
+		on 2 "paxosctl learn kv --sync --raw | tail -n 30 | cmp - <(seq 30)" &&
 			reusable=true ;;
 	resume-a-consumer) consumer_resumes && reusable=true ;;
 	install-a-snapshot) works "1 2 3" ;;	# trimmed and without a key, so not reusable

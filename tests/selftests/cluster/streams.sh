@@ -8,7 +8,7 @@ fresh() { new_group "$@" >/dev/null && settled 3 1 2 3 >/dev/null && lead 1; }
 # Like px in the background, but $! is the process of paxosctl.
 spawn() { nsenter --net="/run/netns/n$1" paxosctl "${@:2}" <&0 & }
 
-input() { seq -f "$1 %g" "$2" >/tmp/input; } # name count
+input() { lines_of "$1" "$2" >/tmp/input; } # name count
 logged() { px "$1" learn kv --sync --raw >/tmp/log && sed -n "/^$2 /p" /tmp/log; } # node name
 is_input() { logged "$@" >/tmp/logged && cmp /tmp/logged /tmp/input; }
 stream() { px "$1" -b propose kv --lines "${@:2}" </tmp/input >/tmp/slots; } # node option...
@@ -51,10 +51,10 @@ fragment_is_refused() {
 		input cut 2 && stream 2 --client 4 && is_input 1 cut
 }
 
-# Runs 520 commands in one process.  %g in their arguments becomes 1000, 1001 and so on.
-many_runs() { seq -f "propose kv $1" 1000 1519 | px 1 -B - >/dev/null; }
+# Runs 520 commands in one process.  & in their arguments becomes 1000, 1001 and so on.
+many_runs() { seq 1000 1519 | sed "s/.*/propose kv $1/" | px 1 -B - >/dev/null; }
 
-plain_runs_evict_nobody() { many_runs "a%g b" && input killed 2500 && repeats_nothing; }
+plain_runs_evict_nobody() { many_runs "a& b" && input killed 2500 && repeats_nothing; }
 
 continues_after_trim() {
 	px 1 trim kv "$(px 1 -b barrier kv)" && input killed 2600 &&
@@ -62,7 +62,7 @@ continues_after_trim() {
 }
 
 evicted_is_refused() {
-	many_runs "a --seq 1 --client %g" && refuses 3 "was evicted" stream 2 --client 7 &&
+	many_runs "a --seq 1 --client &" && refuses 3 "was evicted" stream 2 --client 7 &&
 		is_input 2 killed
 }
 
@@ -108,19 +108,19 @@ null_separated() {
 }
 
 raw_stream() {
-	is "ok ok ECANCELED ECANCELED ok" at 2 ordered stream 5 1 2 4 5 3 &&
+	is "ok ok ECANCELED ECANCELED ok" at 2 /selftests/ordered stream 5 1 2 4 5 3 &&
 		is "5.1 5.2 5.3" eval 'px 2 learn kv --tail 3 --raw | xargs' &&
-		refuses 1 EINVAL at 2 ordered stream 5 0
+		refuses 1 EINVAL at 2 /selftests/ordered stream 5 0
 }
 
 raw_client() {
-	is "ok ENOLINK" at 2 ordered client 6 1 3 && at 2 ordered client 6 {2..10} &&
-		is "EALREADY EALREADY ok ok" at 2 ordered client 6 1 2 3 11
+	is "ok ENOLINK" at 2 /selftests/ordered client 6 1 3 && at 2 /selftests/ordered client 6 {2..10} &&
+		is "EALREADY EALREADY ok ok" at 2 /selftests/ordered client 6 1 2 3 11
 }
 
 full_journal() {
 	local status=0
-	long_lines 1300 >/tmp/input && fresh --size 16M || return
+	long_lines 800 >/tmp/input && fresh --size 16M || return
 	stream 1 -t 5 --client 9 || status=$?
 	((status == 3 || status == 4)) && px 1 learn kv --sync --raw >/tmp/before &&
 		px 1 trim kv "$(px 1 -b barrier kv)" --all && is_well 1 && stream 1 --client 9 &&
@@ -155,7 +155,7 @@ ok "-z keeps every other byte" null_separated
 ok "netlink: a stream has no gap" raw_stream
 ok "netlink: a client's values have no gap, and old ones are known to be chosen" raw_client
 ok "netlink: RESULTS on an empty socket returns all results" \
-	is "all results after an overrun" at 1 ordered burst 200
+	is "all results after an overrun" at 1 /selftests/ordered burst 200
 begin "streams in a full journal"
 ok "a stream continues after a full journal is trimmed" full_journal
 begin "streams after a recovery"
