@@ -20,6 +20,9 @@
 #define SETTLE_ELECTIONS	2u
 #define CALM_ELECTIONS		5u
 
+#define LOSSY_PPM		100000u	/* in each direction; the survey rates this as a fault */
+#define SURVEY_PAUSE_US		250000u	/* the shortest time between two of its rounds */
+
 #define ECHO_SLOWDOWN		16u
 
 /* Rule 10: who took the twin for the other at their first start will do so for ever. */
@@ -297,6 +300,10 @@ static void stay_calm(struct sim *sim)
 
 	if (sim->config.late_ppm)
 		settled_us += sim->config.late_us;
+	/* A link counts as lossy until the survey's history has passed, and may move the leader. */
+	if (sim->config.drop_ppm >= LOSSY_PPM)
+		settled_us += PAXOS_SURVEY_ROUNDS *
+			      port_max(recover_election_us(sim) / 4, (u64)SURVEY_PAUSE_US);
 	recover_run(sim, sim->now_us + settled_us, NULL);
 	leadership_settle(sim);
 	trace(sim, "nothing happens from now on");
