@@ -6,7 +6,7 @@ override CFLAGS += -std=gnu11 -Wall -Wextra -D_GNU_SOURCE
 all: build/probe build/loadgen build/neighbor build/holder
 
 # The others that it is compared with; tests/lab/install.sh bench has what this needs.
-peers: build/raft
+peers: build/raft build/publisher build/nats.pem
 
 build/probe: probe.c times.h mark.h | build
 	$(CC) $(CFLAGS) -static -o $@ $<
@@ -30,6 +30,14 @@ build/holder: holder.c | build
 
 build/raft: peers/raft.c times.h | build
 	$(CC) $(CFLAGS) -o $@ $< -l:libraft.a -l:libuv_a.a -l:liblz4.a -lpthread -ldl
+
+build/publisher: peers/publisher.c times.h | build
+	$(CC) $(CFLAGS) -o $@ $< -lnats
+
+# One key and self-signed certificate for the three NATS servers in the guest.
+build/nats.pem: | build
+	openssl req -x509 -newkey ed25519 -nodes -days 36500 -subj /CN=bench -keyout $@ -out $@ \
+		-addext subjectAltName=IP:10.1.0.1,IP:10.1.0.2,IP:10.1.0.3
 
 build/plugin.so: profiler/plugin.c profiler/api.h mark.h | build
 	$(CC) $(CFLAGS) -shared -fPIC -o $@ $<

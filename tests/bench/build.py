@@ -3,9 +3,10 @@
 
 import os
 import pathlib
+import subprocess
 from collections.abc import Sequence
 
-from common import tool
+from common import LabError, tool
 
 BENCH = pathlib.Path(__file__).resolve().parent
 TESTS = BENCH.parent
@@ -14,6 +15,7 @@ USERSPACE = TESTS.parent / "userspace"
 # As a host has it: modules lie still, and the clock is the processor's.
 APPEND = "nokaslr tsc=reliable clocksource=tsc"
 MEMORY_MB = 4096
+NO_HISTORY = 77                         # the exit status of lab/released
 
 Files = dict[pathlib.Path, str]         # of this machine; where they go in the guest
 
@@ -40,7 +42,23 @@ def peer_files(system: str) -> Files:
     if system == "etcd":
         etcd = pathlib.Path(tool(BENCH / "peers/etcd.sh"))
         return {etcd: "/bench/etcd", etcd.with_name("etcdctl"): "/bench/etcdctl"}
+    if system == "nats":
+        tool("make", "-s", "-C", BENCH, "build/publisher", "build/nats.pem")
+        return {pathlib.Path(tool(BENCH / "peers/nats.sh")): "/bench/nats-server",
+                BENCH / "build/publisher": "/bench/publisher",
+                BENCH / "build/nats.pem": "/bench/nats.pem"}
     return {}
+
+
+def unordered_producer() -> Files:
+    """The last paxosctl whose --lines keeps no order, or nothing if the tree lacks the git history."""
+    done = subprocess.run([TESTS / "lab/released", "0.5.0", "tools"], stdout=subprocess.PIPE,
+                          text=True, check=False)
+    if done.returncode == NO_HISTORY:
+        return {}
+    if done.returncode:
+        raise LabError("cannot build the tools of release 0.5.0")
+    return {pathlib.Path(done.stdout.strip()) / "paxosctl/paxosctl": "/bench/released-paxosctl"}
 
 
 def redis_files() -> Files:

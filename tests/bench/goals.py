@@ -20,6 +20,8 @@ LARGE_VALUE_BYTES = 32768
 LIBRARY_VALUE_BYTES = 1024
 REDIS_VALUE_BYTES = 5000
 FULL_WINDOW_VALUES = 256
+STREAM_INPUTS = (5500, 55000)
+NATS_WINDOWS = (256, 1024)
 
 # Measured on commit 69345b33, which had fixed windows and batches of 256 KiB.
 OLD_DISK_MB_PER_S = 11.3
@@ -69,6 +71,9 @@ SCENARIOS = {
     "files-cache": {"paxos": 3, "etcd": 3},
     "disk-writes": {"paxos": 2, "etcd": 2},
     "disk-reads": {"paxos": 2},
+    "stream": {"paxos": 3},
+    "stream-memory": {"paxos": 1},
+    "stream-cost": {"paxos": 3, "nats": 3},
     "trim": {"paxos": 1},
     "snapshot": {"paxos": 1, "etcd": 1},
     "restart": {"paxos": 1},
@@ -271,6 +276,31 @@ def instructions(case: str, name: str, paced_at_most: float | None = None) -> li
             Row("paced", f"The same at depth 64, {name}", lambda v: v(f"{case}, depth 64", "each_us"))]
 
 
+def stream_rates(producer: str, name: str) -> list[Row]:
+    return [Row("stream", f"{name} on {'the' if node == 'leader' else 'a'} {node}{what}",
+                lambda v, case=f"{producer}, {node}, {loss}",
+                reference=f"unordered, {node}, {unordered_loss}": v.ratio(case, reference), at_least=goal)
+            for node in ("leader", "follower")
+            for what, loss, unordered_loss, goal in (
+                (": rate / unordered", "0%", "0%", 0.95),
+                (", 2% loss: rate / unordered with that loss", "2%", "2%", 0.85),
+                (", 2% loss: rate / unordered without loss", "2%", "0%", 0.85))]
+
+
+def stream_memory(producer: str, name: str) -> list[Row]:
+    short, long = (f"{producer}, {lines} lines" for lines in STREAM_INPUTS)
+    return [Row("stream-memory", f"{name}: peak memory of the {owner}, ten times the input / once",
+                lambda v, owner=owner: v.ratio(long, short, f"{owner}_kib"), at_most=WORSE)
+            for owner in ("producer", "module")]
+
+
+def over_nats(view: View, case: str, setting: str) -> Series:
+    """NATS is compared at the window that costs it less."""
+    theirs = min(view._replace(system="nats")(f"{setting}, window {window}", "each_us").median
+                 for window in NATS_WINDOWS)
+    return view(case, "each_us") / theirs
+
+
 def over_etcdctl(view: View, case: str) -> Series:
     return etcd_beside(view, "locks")(case, "ms") / view(case, "ms")
 
@@ -359,6 +389,16 @@ ROWS = [
         lambda v: v.ratio("eight readers", "one reader"), at_least=0.9),
     Row("disk-reads", "Bytes that eight readers read from the disk per 1 KiB value",
         lambda v: v("eight readers", "bytes_per_slot")),
+    *stream_rates("ordered", "Ordered stream"),
+    *stream_rates("client", "Stream with `--client`"),
+    *stream_memory("ordered", "Ordered stream"),
+    *stream_memory("client", "Stream with `--client`"),
+    Row("stream-cost", "Instructions per line of an ordered stream with a key / NATS with TLS",
+        lambda v: over_nats(v, "encrypted, ordered", "encrypted"), at_most=0.333),
+    Row("stream-cost", "The same / NATS without TLS",
+        lambda v: over_nats(v, "encrypted, ordered", "plain"), at_most=0.333),
+    Row("stream-cost", "The same without a key / NATS without TLS",
+        lambda v: over_nats(v, "plain, ordered", "plain"), at_most=0.333),
     Row("trim", "Longest commit across an automatic trim, journal of 64 MiB, ms",
         lambda v: v("64 MiB", "max_ms"), at_most=50),
     Row("trim", "The same without a key", lambda v: v("64 MiB, no key", "max_ms"), at_most=50),

@@ -3,12 +3,12 @@
 
 from collections.abc import Callable, Container, Iterable
 
-from goals import QUICK, ROWS, SCENARIOS, View, megabytes_per_s
+from goals import NATS_WINDOWS, QUICK, ROWS, SCENARIOS, STREAM_INPUTS, View, megabytes_per_s
 from results import NotMeasured, Results, Series, number
 
 DEPTHS = (1, 4, 16, 64, 256)
 SIZES = (64, 1024, 4096, 32768)
-SYSTEMS = {"paxos": "paxos.ko", "etcd": "etcd", "raft": "canonical/raft"}
+SYSTEMS = {"paxos": "paxos.ko", "etcd": "etcd", "raft": "canonical/raft", "nats": "NATS"}
 
 
 def table(header: list[str], rows: Iterable[list[str]]) -> str:
@@ -148,6 +148,36 @@ def memory(results: Results) -> str:
                    for figure in ("journal_mib", "kib", "vmalloc_kib", "slab_kib")]])
 
 
+PRODUCERS = {"unordered": "Unordered `--lines` of 0.5.0", "ordered": "`--lines`",
+             "client": "`--lines --client ID`"}
+
+
+def stream_rates(results: Results) -> str:
+    view = View(results, "stream")
+    return table(["Lines per second", "Leader", "Leader, 2% loss", "Follower", "Follower, 2% loss"],
+                 ([name, *(cell(view, f"{producer}, {node}, {loss}", "per_s")
+                           for node in ("leader", "follower") for loss in ("0%", "2%"))]
+                  for producer, name in PRODUCERS.items()))
+
+
+def stream_memory(results: Results) -> str:
+    view = View(results, "stream-memory")
+    columns = [(owner, lines) for owner in ("producer", "module") for lines in STREAM_INPUTS]
+    return table(["Peak memory, KiB", *(f"{owner.title()}, {lines:,} lines" for owner, lines in columns)],
+                 ([PRODUCERS[producer], *(cell(view, f"{producer}, {lines} lines", f"{owner}_kib")
+                                          for owner, lines in columns)]
+                  for producer in ("ordered", "client")))
+
+
+def stream_cost(results: Results) -> str:
+    lines = [*((f"paxos.ko, {PRODUCERS[producer]}", "paxos", producer) for producer in ("ordered", "client")),
+             *((f"NATS, {window:,} lines in flight", "nats", f"window {window}") for window in NATS_WINDOWS)]
+    return table(["Thousand instructions per line", "Encrypted", "Unencrypted"],
+                 ([name, *(cell(View(results, "stream-cost", system), f"{setting}, {case}", "each_us")
+                           for setting in ("encrypted", "plain"))]
+                  for name, system, case in lines))
+
+
 def runs(results: Results) -> str:
     """Where the figures come from, and what it costs to measure them again."""
     rows = [[f"`{scenario}`", SYSTEMS[system], run["version"], str(run["repetitions"]),
@@ -159,4 +189,5 @@ def runs(results: Results) -> str:
 
 TABLES: dict[str, Callable[[Results], str]] = {
     function.__name__: function
-    for function in (headlines, figures, loads, cost, bounds, depths, sizes, memory, runs)}
+    for function in (headlines, figures, loads, cost, bounds, depths, sizes, memory, stream_rates,
+                     stream_memory, stream_cost, runs)}

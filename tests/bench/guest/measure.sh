@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Run one scenario inside the guest: measure.sh paxos|etcd|raft SCENARIO REPETITIONS
+# Run one scenario inside the guest: measure.sh paxos|etcd|raft|nats SCENARIO REPETITIONS
 #
 # Each line of output is one sample, as JSON.  A scenario is a function scenario_NAME.  It controls
 # the system through SYSTEM_begin, _end, _up, _down, _leader and _transfer, which paxos.sh and
@@ -9,7 +9,7 @@
 cd /selftests || exit
 . ./lib.sh
 for file in paxos peers links cost failover loss slow unfit host library machine locks far disk \
-	scale bystanders ordinary; do
+	scale bystanders ordinary stream; do
 	# shellcheck disable=SC1090 # checked separately
 	. "/bench/$file.sh"
 done

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# canonical/raft and etcd, inside the guest.  Node N keeps its files in /data/N.
+# canonical/raft, etcd and NATS, inside the guest.  Node N keeps its files in /data/N.
 
 etcd_storage=tmpfs
 etcd_timing=
@@ -126,4 +126,47 @@ etcd_memory() {
 	for i in 1 2 3; do
 		awk '$1 == "RssAnon:" { print "{\"kib\":" $2 "}" }' "/proc/$(cat /tmp/etcd$i.pid)/status"
 	done | record idle
+}
+
+nats_servers=()
+
+# The routes between the servers have TLS if it is "encrypted".  The client's connection never has.
+nats_configuration() { # node, encrypted|plain
+	local tls='tls { cert_file: /bench/nats.pem, key_file: /bench/nats.pem, ca_file: /bench/nats.pem }'
+	[ "$2" = encrypted ] || tls=
+	cat <<-EOF
+		server_name: n$1
+		listen: 127.0.0.1:4222
+		jetstream { store_dir: /data/$1 }
+		cluster {
+			name: bench
+			listen: 10.1.0.$1:6222
+			routes: [nats://10.1.0.1:6222, nats://10.1.0.2:6222, nats://10.1.0.3:6222]
+			$tls
+		}
+	EOF
+}
+
+create_stream() { at 1 /bench/publisher create >/tmp/nats.leader; }
+
+# Start three servers with a new stream, and set $leader to the stream's leader.
+start_nats() { # encrypted|plain
+	local i
+	# The guest's clock starts at a fixed date, before the certificate is valid.
+	date -s "@$(stat -c %Y /bench/nats.pem)" >/dev/null
+	mount_data tmpfs
+	for i in 1 2 3; do
+		nats_configuration $i "$1" >/tmp/nats$i.conf
+		nsenter --net=/run/netns/n$i /bench/nats-server -c /tmp/nats$i.conf >/tmp/nats$i.log 2>&1 &
+		nats_servers+=($!)
+	done
+	comes_true 30 create_stream >&2 || { tail -n 3 /tmp/nats?.log >&2; false; }
+	leader=$(tr -dc 0-9 </tmp/nats.leader)
+}
+
+stop_nats() {
+	kill -KILL "${nats_servers[@]}"
+	wait "${nats_servers[@]}" 2>/dev/null || true
+	nats_servers=()
+	unmount_data
 }
