@@ -219,6 +219,7 @@ paxosctl config new /dev/vde 10.1.0.1:7400 10.1.0.2:7400 10.1.0.3:7400 |
 	sed 's/^cluster = .*/cluster = 2d6c1e0a-0000-4000-8000-000000000001/' >/tmp/init/kv.conf
 grep -v cluster /tmp/init/kv.conf >/tmp/blank/kv.conf
 printf 'one\\ntwo\\nthree\\n' >/tmp/lines
+printf 'x\\ny\\0z\\0' >/tmp/records
 printf '\\377\\376' >/tmp/binary
 echo AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8= >/tmp/kv.key
 cp /tmp/kv.key /tmp/read.key
@@ -370,6 +371,7 @@ STORY = [
     (1, "propose kv - </tmp/binary", 0, PROPOSED),
     (1, "propose kv --lines </tmp/lines", 0, Lines(PROPOSED_LINE, 3)),
     (1, "propose kv --lines --file /tmp/lines", 0, Lines(PROPOSED_LINE, 3)),
+    (1, "propose kv --null </tmp/records", 0, Lines(PROPOSED_LINE, 2)),
     (1, "propose kv once --client 7 --seq 1", 0, PROPOSED),
     (1, "propose kv once --client 7", 1, "--seq"),
     (1, "propose kv once --client 0 --seq 1", 1, "--client"),
