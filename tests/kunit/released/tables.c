@@ -86,7 +86,7 @@ static struct entry client_entry(uint64_t client, uint64_t sequence)
 {
 	struct entry entry = entry_of(PAXOS_ENTRY_VALUE, 1, client, 0, sequence, 5);
 
-	entry.head.client = 1;
+	entry.head.flags = PAXOS_ENTRY_CLIENT;
 	return entry;
 }
 
