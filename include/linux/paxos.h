@@ -6,11 +6,12 @@
  * A module must stop its learners, cancel its requests and remove its pins, both in its exit
  * function and when its init fails.  paxos.ko removes any that are left before the module is freed,
  * and logs a warning.  It makes no further callback then, but until then a callback may run and use
- * data that the module has already freed.  It finds a pin only if that, or its name, is static data.
+ * data that the module has already freed.  It finds only pins that are static or have static names.
  */
 #ifndef _LINUX_PAXOS_H
 #define _LINUX_PAXOS_H
 
+#include <linux/bits.h>
 #include <linux/gfp.h>
 #include <linux/list.h>
 #include <linux/types.h>
@@ -26,7 +27,7 @@ struct paxos_group;
  * previous number, so the client's values are in the log in order and without a gap.  Set it in
  * each of them, and submit them in order.
  */
-#define PAXOS_ORDERED	(1ull << 63)
+#define PAXOS_ORDERED	BIT_ULL(63)
 
 /**
  * struct paxos_proposal - a value to propose

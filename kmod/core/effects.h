@@ -113,7 +113,7 @@ enum paxos_why {
 	PAXOS_WHY_NOT_FINALIZED,	/* the log's format has no ordered entries */
 	PAXOS_WHY_GAP,			/* the producer's previous proposal was not issued */
 	PAXOS_WHY_EARLY,		/* the client's previous proposal was not delivered */
-	PAXOS_WHY_DELIVERED,		/* the client's stream is delivered through sequence @slot */
+	PAXOS_WHY_DELIVERED,		/* the client's stream has reached sequence @slot */
 };
 
 /*

@@ -283,7 +283,8 @@ static void why_text(const struct paxos_request *request, char *text)
 		set_text(text, "order needs log format 5: run paxosctl upgrade finalize");
 		break;
 	case PAXOS_WHY_GAP:
-		set_text(text, "the stream's previous value was not sent, so this one is withdrawn");
+		set_text(text,
+			 "the stream's previous value was not sent, so this one is withdrawn");
 		break;
 	case PAXOS_WHY_EARLY:
 		set_text(text, "the client's previous value is not in the log: outcome unknown");

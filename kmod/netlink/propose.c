@@ -122,7 +122,8 @@ static int parse_position(struct paxos_request *request, struct nlattr **tb,
 	request->sequence = sequence ? nla_get_u64(sequence) : 0;
 	if (request->sequence && !tb[PAXOS_PROPOSAL_A_CLIENT])
 		return 0;
-	NL_SET_ERR_MSG(extack, "each proposal of a stream needs a sequence from 1 on, and no client");
+	NL_SET_ERR_MSG(extack,
+		       "each proposal of a stream needs a sequence from 1 on, and no client");
 	return -EINVAL;
 }
 

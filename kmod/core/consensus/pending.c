@@ -39,9 +39,9 @@ static void answer_unsent(struct paxos_effects *fx, const struct paxos_waiting *
 
 /*
  * Answer a proposal that needs no further attempt.  A client's proposal was delivered in slot
- * @first.  If @first is 0, it is stale, unless it is ordered and a later one was delivered.  For any
- * other proposal, the table does not show whether it was delivered or superseded, so the outcome is
- * unknown (rule 11).
+ * @first.  If @first is 0, it is stale, unless it is ordered and a later one was delivered.  For
+ * any other proposal, the table does not show whether it was delivered or superseded, so the
+ * outcome is unknown (rule 11).
  */
 static void answer_delivered(const struct paxos_replica *r, struct paxos_effects *fx, u64 cookie,
 			     const struct paxos_entry *entry, u64 first)

@@ -132,7 +132,8 @@ void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *en
 	if (entry->type == PAXOS_ENTRY_FORMAT)
 		r->journal.log_format = port_max((u64)r->journal.log_format, entry->id.sequence);
 	else if (entry->ordered)
-		r->journal.log_format = port_max((u32)r->journal.log_format, PAXOS_LOG_FORMAT_ORDER);
+		r->journal.log_format = port_max((u32)r->journal.log_format,
+						 PAXOS_LOG_FORMAT_ORDER);
 }
 
 /*

@@ -216,7 +216,8 @@ static void finish(void)
 	if (learning)
 		paxos_learn_stop(&learner);
 	paxos_cancel(group, again, NULL);
-	check(!learning || !delayed_work_pending(&learner.work), "a stopped learner is not resumed");
+	check(!learning || !delayed_work_pending(&learner.work),
+	      "a stopped learner is not resumed");
 	for (i = 0; i < ARRAY_SIZE(chains); i++)
 		check(!atomic_read(&chains[i].unanswered), "each request is answered once");
 }
