@@ -406,6 +406,8 @@ class Lab:
         `apic_timer`: keep the usual timer in virtual time, as benchmarks do. See README.md.
         `qemu`: more arguments of QEMU's.
         """
+        if os.environ.get("PAXOS_LAB_ACCEL") == "fast" and not virtual_time:
+            cpus = 1  # with two, the guest's boot times out
         if virtual_time and kernel == "stock" and cpus == 1 and not apic_timer:
             append = f"nolapic_timer {append}"
         kernel_dir = kernel if "/" in kernel else tool(HERE / "kernel.sh", kernel)
