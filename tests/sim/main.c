@@ -113,7 +113,7 @@ static int usage(void)
 	return 2;
 }
 
-static bool name_parts(char *names, part_mask *mask)
+static bool name_parts(char *names, __uint128_t *mask)
 {
 	char *name;
 	u32 i;
@@ -125,7 +125,7 @@ static bool name_parts(char *names, part_mask *mask)
 			optarg = name;
 			return false;
 		}
-		*mask |= (part_mask)1 << i;
+		*mask |= (__uint128_t)1 << i;
 	}
 	return true;
 }

@@ -115,12 +115,12 @@ static bool without_part(struct trial *trial, u32 part)
 {
 	if (parts_off >> part & 1 || !is_there(trial->seed, part))
 		return false;
-	parts_off |= (part_mask)1 << part;
+	parts_off |= (__uint128_t)1 << part;
 	if (some_variant_fails(trial)) {
 		printf("without %s\n", parts[part].name);
 		return true;
 	}
-	parts_off &= ~((part_mask)1 << part);
+	parts_off &= ~((__uint128_t)1 << part);
 	return false;
 }
 

@@ -83,7 +83,7 @@ void tally_print(const struct tally *tally)
 	fflush(stdout);
 }
 
-static u32 name_parts(char *text, u32 size, const char *before, part_mask mask)
+static u32 name_parts(char *text, u32 size, const char *before, __uint128_t mask)
 {
 	u32 used = 0, i;
 

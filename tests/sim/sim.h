@@ -192,8 +192,7 @@ struct part {
 };
 
 extern const struct part parts[];	/* the last has no name */
-typedef unsigned __int128 part_mask;
-extern part_mask parts_off, parts_on;	/* switched so, whatever seeds draw */
+extern __uint128_t parts_off, parts_on;	/* switched so, whatever seeds draw */
 
 void config_draw(struct sim *sim);
 

@@ -761,7 +761,8 @@ static void overtaken_stream(void)
 		struct paxos_entry entry = {
 			.type = PAXOS_ENTRY_VALUE,
 			.ordered = true,
-			.id = { .origin = 1, .client = true, .incarnation = 1, .sequence = i % 40 + 1 },
+			.id = { .origin = 1, .client = true, .incarnation = 1,
+				.sequence = i % 40 + 1 },
 		};
 
 		rescue_entry(rescue, &table, &entry);

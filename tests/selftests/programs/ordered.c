@@ -2,7 +2,7 @@
 /*
  * A netlink client of the group kv that follows raw-log.md.
  *
- *	ordered stream|client ID SEQUENCE...	propose "ID.SEQUENCE" in order, and print the results
+ *	ordered stream|client ID SEQUENCE...	propose "ID.SEQUENCE" in order; print the results
  *	ordered burst COUNT			send that many requests before reading any result
  */
 #include <errno.h>

@@ -286,7 +286,8 @@ static bool is_in_order(struct sim *sim, u64 slot, const struct paxos_proposal_i
 	const struct client_model *c;
 
 	if (!sim->model.ordered_from)
-		sim_fail(sim, "upgrade: slot %llu is ordered before the log supports that", (ull)slot);
+		sim_fail(sim, "upgrade: slot %llu is ordered before the log supports that",
+			 (ull)slot);
 	if (!id->client)
 		return origin_is_ready(sim, id);
 	c = &sim->model.client[id->incarnation & ((1u << CLIENT_BITS) - 1)];

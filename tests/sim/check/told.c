@@ -405,7 +405,8 @@ static bool answer_ordered(struct node *node, u64 number, const struct paxos_ans
 		return false;
 	}
 	if (!true_answer || !call->ordered)
-		sim_fail(sim, "order: call %llu gets the false answer %u", (ull)number, answer->why);
+		sim_fail(sim, "order: call %llu gets the false answer %u", (ull)number,
+			 answer->why);
 	call->why = answer->why;
 	model_end_call(sim, number, state);
 	return true;

@@ -17,7 +17,7 @@
  * The table may later accept such an origin or client as a new one, without the deliveries that
  * were made for it here.  Its values therefore keep being judged here.
  *
- * An ordered value would become a no-op if a predecessor is in a missing slot, and so would the rest
+ * An ordered value would become a no-op if a predecessor is in a missing slot, as would the rest
  * of its stream.  It is therefore written without its order, if enough slots are missing to have
  * held the absent predecessors.  Any other early value was a no-op in the old log too.  The absent
  * predecessors may still follow, and are then kept even if the client's window has passed them.
@@ -62,7 +62,7 @@ struct rescue {
 	void *clients;			/* tsearch() tree of struct client, never evicted */
 	void *digests;			/* tsearch() tree of struct digest */
 	void *streams;			/* tsearch() tree of struct stream */
-	void *overtaken;		/* tsearch() tree of the value_key() of absent predecessors */
+	void *overtaken;		/* tsearch() tree of absent predecessors' value_key() */
 	uint64_t missing;		/* slots so far */
 	uint64_t unseen;		/* slots whose clients only the old table has */
 	uint64_t copied;		/* @clients has the table's deliveries through this slot */
@@ -273,7 +273,7 @@ bool rescue_entry(struct rescue *rescue, const struct paxos_table *table, struct
 	return !discarded || assign_id(rescue, table, id);
 }
 
-/* Could the slots that went missing since the newest value of @stream hold all that precedes @id? */
+/* Could the slots that are missing after the newest value of @stream hold all that precedes @id? */
 static bool gap_is_lost(const struct rescue *rescue, const struct paxos_table *table,
 			const struct stream *stream, struct paxos_proposal_id id)
 {

@@ -20,7 +20,8 @@
 /* A barrier changes nothing, so its outcome is not unknown if the group stops. */
 static int await_barrier(const struct queued *queued, struct ipc_result *result)
 {
-	int error = queued_await(queued, ipc_barrier(queued->ipc, queued->group, queued->timeout_ms),
+	int error = queued_await(queued,
+				 ipc_barrier(queued->ipc, queued->group, queued->timeout_ms),
 				 result);
 
 	if (!error && result->error == ESHUTDOWN)

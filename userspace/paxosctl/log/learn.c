@@ -380,7 +380,8 @@ static int learn_all(struct learn *learn)
 	while (!code) {
 		code = pull(learn, &again);
 		if (!code)
-			code = learn->follow ? output_flush_followed(&gone) : output_flush(EXIT_DONE);
+			code = learn->follow ? output_flush_followed(&gone) :
+					       output_flush(EXIT_DONE);
 		if (gone || learn->done || (!again && !learn->follow))
 			break;
 		if (code || again)
@@ -420,7 +421,8 @@ static const struct option_row learn_options[] = {
 static const char *conflict(const struct learn *learn, const struct args *args)
 {
 	if (args->force)
-		return "-f means --force, which learn does not accept: use --follow to wait for new values";
+		return "-f means --force, which learn does not accept: "
+		       "use --follow to wait for new values";
 	if (learn->printer.null && learn->printer.decode)
 		return "--null cannot be combined with --decode or --since";
 	if (learn->printer.raw && learn->printer.decode)

@@ -28,7 +28,8 @@ static const struct result {
 	{ ESHUTDOWN, OUTCOME_UNKNOWN, "the group was stopped before it replied: " MAY_BE_CHOSEN },
 	{ EIO, OUTCOME_UNKNOWN, "this node is suspended: " MAY_BE_CHOSEN },
 	{ ESTALE, OUTCOME_UNKNOWN,
-	  "the client's sequence number is too old, or the client was evicted: outcome unknown, the value may have been chosen" },
+	  "the client's sequence number is too old, or the client was evicted: "
+	  "outcome unknown, the value may have been chosen" },
 	{ ENOLINK, OUTCOME_UNKNOWN,
 	  "the client's previous value is not in the log: " MAY_BE_CHOSEN },
 };

@@ -200,7 +200,8 @@ static int report(struct propose *propose)
 			 propose->input.lines ? "line" : "value", failed->number);
 	failure_text(propose, failed, text, sizeof(text));
 	if (!failed->refused)
-		status_reason(propose->pipeline.ipc, propose->pipeline.group, failed->error, reason);
+		status_reason(propose->pipeline.ipc, propose->pipeline.group, failed->error,
+			      reason);
 	snprintf(message, sizeof(message), "%s%s%s", which, text, reason);
 	return fail_input(propose, failure_status(failed), message);
 }

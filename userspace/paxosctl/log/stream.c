@@ -91,7 +91,8 @@ static int compare(struct stream *stream, struct pipeline *pipeline, const struc
 	if (!comparison.found || comparison.equal)
 		return EXIT_DONE;
 	return fail(EXIT_REFUSED,
-		    "nothing was proposed: line %" PRIu64 " differs from slot %" PRIu64 ", which client %" PRIu64 " proposed in its place: " USE_NEW_ID,
+		    "nothing was proposed: line %" PRIu64 " differs from slot %" PRIu64
+		    ", which client %" PRIu64 " proposed in its place: " USE_NEW_ID,
 		    flight->number, flight->slot, pipeline->client);
 }
 
@@ -100,7 +101,8 @@ static int fail_unmatched(const struct stream *stream, const struct pipeline *pi
 {
 	if (stream->old.error == EALREADY)
 		return fail(EXIT_REFUSED,
-			    "nothing was proposed: client %" PRIu64 " has already proposed %" PRIu64 " lines, and the input does not match them: " USE_NEW_ID,
+			    "nothing was proposed: client %" PRIu64 " has already proposed %" PRIu64
+			    " lines, and the input does not match them: " USE_NEW_ID,
 			    pipeline->client, stream->old.newest);
 	return fail(outcome_status(stream->old.error),
 		    "client %" PRIu64 " was evicted, or has proposed other input: outcome unknown; find its last line with paxosctl learn, and propose the rest with a new client id",

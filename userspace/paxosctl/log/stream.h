@@ -11,7 +11,7 @@ struct stream {
 	uint64_t skipped;	/* the values through this one were delivered earlier */
 	uint64_t overtaken;	/* later values that another run delivered, in unknown slots */
 	bool compared;		/* one of them was found in the log */
-	struct flight old;	/* the last one whose slot is unknown, if it is not among them yet */
+	struct flight old;	/* the last one with an unknown slot, unless already among them */
 	int code;		/* exit status of a failure, which has been printed */
 };
 
