@@ -96,8 +96,12 @@ no_gap_after_withdrawal() {
 idle_producer() {
 	rm -f /tmp/pipe && mkfifo /tmp/pipe && input idle 2 && is_well 2 && exec 7<>/tmp/pipe || return
 	spawn 2 -b propose kv --lines </tmp/pipe >/tmp/slots 7>&-
-	echo "idle 1" >&7 && comes_true 5 test -s /tmp/slots && stop_node 2 && on 2 up "$(conf 2)" &&
-		echo "idle 2" >&7 || kill $!
+	echo "idle 1" >&7
+	if comes_true 5 test -s /tmp/slots && stop_node 2 && on 2 up "$(conf 2)"; then
+		echo "idle 2" >&7
+	else
+		kill $!
+	fi
 	exec 7>&-
 	wait $! && is_input 1 idle
 }
