@@ -1313,3 +1313,15 @@ const char *accepted_text(struct lab *lab, u8 node, u64 slot)
 		       port_min(at->entry.value.length, (u32)sizeof(text) - 1));
 	return text;
 }
+
+/* Three replicas in the newest log format; A leads. */
+struct lab *lab_start_led(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, 7);
+
+	lab_live(lab, 500);
+	lab_elect(lab, A);
+	lab_live(lab, 500);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->log_format, PAXOS_LOG_FORMAT);
+	return lab;
+}

@@ -166,6 +166,7 @@ void lab_live(struct lab *lab, u32 ms);
 void lab_fill_window(struct lab *lab, struct node *node, const struct paxos_replay *replay);
 u64 lab_campaign(struct lab *lab, u8 node);
 u64 lab_elect(struct lab *lab, u8 node);
+struct lab *lab_start_led(struct kunit *test);
 
 /* The log of a node, trimming, beginning from a snapshot: archive.c. */
 void lab_trim(struct lab *lab, u8 node, u64 slot, u64 cookie);

@@ -4,18 +4,6 @@
 
 #define CLIENT	7u
 
-static struct lab *led(struct kunit *test)
-{
-	struct lab *lab = lab_start(test, 3, 7);
-
-	/* The first ballot raises the log format if the peers have reported theirs. */
-	lab_live(lab, 500);
-	lab_elect(lab, A);
-	lab_live(lab, 500);
-	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->log_format, PAXOS_LOG_FORMAT);
-	return lab;
-}
-
 /* The sequence number is also the cookie, and the value is its last digit. */
 static void propose(struct lab *lab, struct paxos_producer *producer, u64 sequence)
 {
@@ -60,18 +48,18 @@ static void early_values_are_retried_at_once(struct kunit *test)
 {
 	struct paxos_producer producer = {};
 
-	lose_first(led(test), &producer);
+	lose_first(lab_start_led(test), &producer);
 }
 
 static void early_values_of_a_client_are_retried_at_once(struct kunit *test)
 {
-	lose_first(led(test), NULL);
+	lose_first(lab_start_led(test), NULL);
 }
 
 static void an_ordered_value_waits_for_a_plain_one_of_its_node(struct kunit *test)
 {
 	struct paxos_producer producer = {};
-	struct lab *lab = led(test);
+	struct lab *lab = lab_start_led(test);
 
 	lab_propose(lab, C, "a", 100);
 	lab_drop(lab, C, A, PAXOS_FORWARD);
@@ -84,7 +72,7 @@ static void an_ordered_value_waits_for_a_plain_one_of_its_node(struct kunit *tes
 static void a_value_after_an_unsent_one_is_refused(struct kunit *test)
 {
 	struct paxos_producer producer = {};
-	struct lab *lab = led(test);
+	struct lab *lab = lab_start_led(test);
 
 	propose(lab, &producer, 1);
 	propose(lab, &producer, 3);
@@ -95,7 +83,7 @@ static void a_value_after_an_unsent_one_is_refused(struct kunit *test)
 
 static void a_client_without_its_predecessor_is_not_retried(struct kunit *test)
 {
-	struct lab *lab = led(test);
+	struct lab *lab = lab_start_led(test);
 
 	propose(lab, NULL, 2);
 	lab_live(lab, 1000);
@@ -105,7 +93,7 @@ static void a_client_without_its_predecessor_is_not_retried(struct kunit *test)
 
 static void an_old_value_is_known_to_be_delivered(struct kunit *test)
 {
-	struct lab *lab = led(test);
+	struct lab *lab = lab_start_led(test);
 	u64 sequence;
 
 	for (sequence = 1; sequence <= PAXOS_CLIENT_WINDOW + 1; sequence++)
@@ -118,7 +106,7 @@ static void an_old_value_is_known_to_be_delivered(struct kunit *test)
 
 static void an_older_log_format_refuses_order(struct kunit *test)
 {
-	struct lab *lab = led(test);
+	struct lab *lab = lab_start_led(test);
 
 	lab->node[C].replica->table.log_format = PAXOS_LOG_FORMAT_ORDER - 1;
 	propose(lab, NULL, 1);

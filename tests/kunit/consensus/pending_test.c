@@ -291,21 +291,9 @@ static void forget_clients(struct lab *lab, u8 node)
 	table->evictions += PAXOS_EVICTED_MAX;
 }
 
-/* Three replicas in the newest log format; A leads. */
-static struct lab *led_by_a(struct kunit *test)
-{
-	struct lab *lab = lab_start(test, 3, 7);
-
-	lab_live(lab, 500);
-	lab_elect(lab, A);
-	lab_live(lab, 500);
-	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->log_format, PAXOS_LOG_FORMAT);
-	return lab;
-}
-
 static void an_abandoned_client_proposal_is_not_resent(struct kunit *test)
 {
-	struct lab *lab = led_by_a(test);
+	struct lab *lab = lab_start_led(test);
 
 	propose_client(lab, C, 7, 1, 1);
 	KUNIT_EXPECT_EQ(test, lab_drop(lab, C, A, PAXOS_FORWARD), 1);
@@ -316,7 +304,7 @@ static void an_abandoned_client_proposal_is_not_resent(struct kunit *test)
 
 static void a_delayed_forward_expires(struct kunit *test)
 {
-	struct lab *lab = led_by_a(test);
+	struct lab *lab = lab_start_led(test);
 
 	propose_client(lab, C, 7, 1, 1);
 	forget_clients(lab, A);
@@ -333,7 +321,7 @@ static void a_delayed_forward_expires(struct kunit *test)
 
 static void a_proposal_that_waited_for_a_leader_expires(struct kunit *test)
 {
-	struct lab *lab = led_by_a(test);
+	struct lab *lab = lab_start_led(test);
 
 	lab_live(lab, 1000);
 	lab_boot(lab, A);
@@ -361,7 +349,7 @@ static void a_timeout_needs_no_journal_space(struct kunit *test)
 
 static void a_proposal_that_waited_outside_the_core_expires(struct kunit *test)
 {
-	struct lab *lab = led_by_a(test);
+	struct lab *lab = lab_start_led(test);
 	struct paxos_event event = {
 		.type = PAXOS_EVENT_PROPOSE, .cookie = 1, .client = 7, .sequence = 1,
 		.value = { .data = (const u8 *)"v", .length = 1 },
@@ -377,7 +365,7 @@ static void a_proposal_that_waited_outside_the_core_expires(struct kunit *test)
 
 static void a_proposal_survives_while_its_node_catches_up(struct kunit *test)
 {
-	struct lab *lab = led_by_a(test);
+	struct lab *lab = lab_start_led(test);
 	struct paxos_table *table = &lab->node[C].replica->table;
 
 	forget_clients(lab, A);
