@@ -326,6 +326,7 @@ void recover(struct sim *sim)
 
 	faults_end(sim);
 	clients_healed(sim);
+	streams_healed(sim);
 	recover_run(sim, sim->healed_us + 20000, NULL);
 	recover_expect(sim, "with the faults over");
 	sim->recovered_us = sim->now_us;

@@ -885,6 +885,7 @@ struct client;
 
 void streams_begin(struct sim *sim);
 void streams_next(struct sim *sim, u32 index);
+void streams_healed(struct sim *sim);
 void streams_answered(struct sim *sim, u64 number);
 u64 streams_backlog(const struct sim *sim);
 struct node *clients_pick_node(struct sim *sim);

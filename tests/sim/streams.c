@@ -35,7 +35,7 @@ static void begin_attempt(struct sim *sim, struct stream *stream)
 	stream->node = node->index;
 	stream->life = node->life;
 	stream->first_call = sim->model.calls + 1;
-	stream->width = sim_scaled(sim, 2, WIDTH_MAX);
+	stream->width = sim->faults ? sim_scaled(sim, 2, WIDTH_MAX) : WIDTH_MAX;
 	stream->sent = stream->acked - sim_below(sim, port_min(stream->acked, REPEATS_MAX) + 1);
 	stream->failed = false;
 	if (!sim_below(sim, 4))
@@ -131,6 +131,19 @@ void streams_next(struct sim *sim, u32 index)
 			 HAPPENS_STREAM, 0, index);
 	else if (stream->client && stream->acked < stream->created)
 		sim_push(sim, sim->config.heartbeat_ms * 500, HAPPENS_STREAM, 0, index);
+}
+
+/* The deadline for recovery is the group's: no client may spend it pausing or sending slowly. */
+void streams_healed(struct sim *sim)
+{
+	u32 i;
+
+	for (i = 0; sim->stream && i < STREAMS; i++) {
+		if (!sim->stream[i].client)
+			continue;
+		sim->stream[i].width = WIDTH_MAX;
+		sim_push(sim, 0, HAPPENS_STREAM, 0, i);
+	}
 }
 
 /* A call for a stream's value has ended. */
