@@ -134,6 +134,7 @@ static void test_risks(void)
 		{ "fuse.sshfs host: rw", remote },
 		{ "fuseblk /dev/sdb1 rw", remote },
 		{ "btrfs /dev/sda1 rw", copy_on_write },
+		{ "btrfs /dev/sda1 rw,nodatasum,nodatacow", no_checksums },
 		{ "overlay overlay rw,upperdir=/,volatile", no_flush },
 		{ "overlay overlay rw,upperdir=/outside/the/container", hidden },
 	};

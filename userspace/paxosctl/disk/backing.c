@@ -8,7 +8,7 @@
  * attached loop devices are checked too.
  *
  * Formatting writes every block that the module will ever write.  No hole or unwritten extent
- * remains there, so a journal write needs no allocation.
+ * remains there, so a journal write needs no allocation unless the file system is copy-on-write.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -235,14 +235,17 @@ int backing_check_blank(const struct backing *file)
 	return fail(EXIT_REFUSED, "cannot read %s: %s", file->path, strerror(errno));
 }
 
-/* Btrfs accepts this only for an empty file.  Most other file systems do not need it. */
-static void disable_copy_on_write(int fd)
+/*
+ * Without copy-on-write, Btrfs has no checksums, and cannot tell which disk of a mirror is stale.
+ * A new file may inherit that from its directory.  Only an empty one can change.
+ */
+static void enable_checksums(int fd)
 {
 	int flags = 0;
 
 	if (ioctl(fd, FS_IOC_GETFLAGS, &flags))
 		return;
-	flags |= FS_NOCOW_FL;
+	flags &= ~FS_NOCOW_FL;
 	ioctl(fd, FS_IOC_SETFLAGS, &flags);
 }
 
@@ -272,7 +275,7 @@ int backing_allocate(struct backing *file, uint64_t ring_size)
 	/* The loop device must end where the file does. */
 	file->size = (file->size + PAXOS_BLOCK_SIZE - 1) & ~(uint64_t)(PAXOS_BLOCK_SIZE - 1);
 	if (!file->old_size)
-		disable_copy_on_write(file->fd);
+		enable_checksums(file->fd);
 	if (!has_space(file))
 		error = ENOSPC;
 	else if (fallocate(file->fd, 0, 0, file->size) &&

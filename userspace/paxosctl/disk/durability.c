@@ -29,6 +29,8 @@ static const char no_flush[] =
 	"is mounted without flushes, so a power failure can lose acknowledged values";
 static const char copy_on_write[] =
 	"is copy-on-write, so the node stops if the file system fills up";
+static const char no_checksums[] =
+	"is mounted without checksums, so a mirror can return stale data and lose acknowledged values";
 static const char hidden[] = "does not show whether its upper layer is durable";
 
 static const struct {
@@ -117,6 +119,8 @@ static const char *mount_risk(struct mount *mount, unsigned int depth)
 		for (size_t i = 0; i < sizeof(unsafe_options) / sizeof(unsafe_options[0]); i++)
 			if (!strcmp(option, unsafe_options[i]))
 				return no_flush;
+		if (!strcmp(option, "nodatasum"))
+			return no_checksums;
 		if (!strncmp(option, "upperdir=", strlen("upperdir=")))
 			upper = mountinfo_unescape(option + strlen("upperdir="));
 	}
@@ -136,7 +140,7 @@ static const char *mount_risk(struct mount *mount, unsigned int depth)
 	return NULL;
 }
 
-static bool overwrites_in_place(int fd)
+static bool lacks_checksums(int fd)
 {
 	int flags = 0;
 
@@ -154,7 +158,10 @@ void durability_warn(const char *path, int fd)
 		return;
 	if (find_mount_of(fd, &mount))
 		risk = mount_risk(&mount, 0);
-	if (risk && !(risk == copy_on_write && overwrites_in_place(fd))) {
+	if (risk == copy_on_write && lacks_checksums(fd)) {
+		warning("%s has no checksums (chattr +C), so a mirror can return stale data and lose acknowledged values; once the module is newer than 0.5.0, move it to a new file with 'paxosctl resize GROUP FILE', but replace the node instead if a disk of the mirror has ever been absent",
+			path);
+	} else if (risk) {
 		warning("%s is on a file system (%s) that %s" USE_OTHER, path, mount.type, risk);
 		warned = status.st_dev;
 	}
