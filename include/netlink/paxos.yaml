@@ -995,7 +995,8 @@ attribute-sets:
         type: s32
         doc: >-
           The open regular file behind DEVICE_FD, if that is a loop device. The
-          node is suspended when that file is deleted
+          node writes to that file if it is open for reading and writing, and is
+          suspended when it is deleted
       -
         name: kernel
         type: u8
@@ -1496,6 +1497,12 @@ attribute-sets:
           Present and 1 if FULLNESS is at least 750, and neither this node nor
           an application will free space. Unlike a REASON, it does not mean that
           the node is unhealthy
+      -
+        name: disk-idle
+        type: u8
+        doc: >-
+          Present and 1 if REASON_CODE is DISK_HUNG although the log has nothing
+          to write. The node can still serve reads
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-

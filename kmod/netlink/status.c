@@ -28,6 +28,7 @@ struct snapshot {
 	u8 stopped_state;
 	u8 room;			/* enum paxos_room; 0 unless running */
 	bool untrimmed;
+	bool disk_idle;
 	bool since;			/* @since_us is valid */
 	u64 since_us;			/* time of the last state change */
 	u64 published_us;
@@ -79,6 +80,7 @@ static void take_snapshot(struct paxos_group *group, struct snapshot *snap)
 	snap->phase = published->phase;
 	snap->room = published->room;
 	snap->untrimmed = published->filling == PAXOS_FILLING_UNTRIMMED;
+	snap->disk_idle = published->disk_idle;
 	snap->single_copy = published->single_copy;
 	snap->since = published->state;
 	snap->since_us = published->since_us;
@@ -407,6 +409,8 @@ static bool put_view(struct sk_buff *skb, const struct snapshot *snap)
 	       (view->snapshot && put_u64(skb, PAXOS_STATUS_A_SNAPSHOT, view->snapshot)) ||
 	       (snap->single_copy && put_u64(skb, PAXOS_STATUS_A_SINGLE_COPY, snap->single_copy)) ||
 	       (snap->untrimmed && nla_put_u8(skb, PAXOS_STATUS_A_UNTRIMMED, 1)) ||
+	       (snap->disk_idle && view->reason_code == PAXOS_REASON_DISK_HUNG &&
+		nla_put_u8(skb, PAXOS_STATUS_A_DISK_IDLE, 1)) ||
 	       (snap->since &&
 		put_u64(skb, PAXOS_STATUS_A_STATE_MS, ago_ms(snap, snap->since_us))) ||
 	       (snap->room && nla_put_u8(skb, PAXOS_STATUS_A_ROOM, snap->room));

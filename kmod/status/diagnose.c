@@ -224,6 +224,12 @@ static void explain_test(const struct paxos_group *group, struct paxos_view *vie
 	paxos_diagnose_cannot_vote(view, false);
 }
 
+/* Does no batch wait for the disk?  A hung test or superblock update alone stops no reader. */
+bool paxos_diagnose_disk_idle(const struct paxos_group *group)
+{
+	return !paxos_journal_busy(group->journal) && !group->batch->urgent;
+}
+
 /*
  * Report a disk that neither completes nor fails a write, which fail-stop cannot detect.  This
  * overrides the core's reason: a node that waits for its disk neither leads nor votes, so "no

@@ -34,6 +34,7 @@ bool paxos_diagnose_too_long(const struct paxos_group *group, u64 took_us);
 bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 			   char reason[PAXOS_REASON_MAX + 1]);
 void paxos_diagnose_late(struct paxos_group *group, u64 late_us);
+bool paxos_diagnose_disk_idle(const struct paxos_group *group);
 u8 paxos_diagnose_room(const struct paxos_group *group);
 enum paxos_filling paxos_diagnose_filling(const struct paxos_group *group);
 const char *paxos_diagnose_blocking_claim(const struct paxos_group *group);

@@ -59,6 +59,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 		paxos_diagnose_view(group, &published->view);
 		published->room = paxos_diagnose_room(group);
 		published->filling = paxos_diagnose_filling(group);
+		published->disk_idle = paxos_diagnose_disk_idle(group);
 		published->trim_due = paxos_journal_uses(group->journal, 4);
 		published->single_copy = paxos_retain_single_copy(group);
 	}

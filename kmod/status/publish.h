@@ -28,6 +28,7 @@ struct paxos_published {
 	u8 state;			/* enum paxos_state in any phase; 0: not published yet */
 	u8 room;			/* enum paxos_room; valid in PAXOS_PHASE_RUNNING */
 	u8 filling;			/* enum paxos_filling; likewise */
+	bool disk_idle;			/* see paxos_diagnose_disk_idle() */
 	bool trim_due;			/* see struct paxos_status */
 	u32 stalled_ms;			/* see progress.c */
 	u64 single_copy;		/* see paxos_retain_single_copy() */

@@ -41,7 +41,7 @@ static const enum health_scope scopes[] = {
 	[PAXOS_REASON_JOURNAL_FILLING] = SCOPE_WARNING,
 	[PAXOS_REASON_JOURNAL_FULL] = SCOPE_WARNING,
 	[PAXOS_REASON_JOURNAL_EXHAUSTED] = SCOPE_WARNING,
-	[PAXOS_REASON_DISK_FAILED] = SCOPE_HOST,
+	[PAXOS_REASON_DISK_FAILED] = SCOPE_WARNING,	/* a test; a failed write changes the state */
 	[PAXOS_REASON_DISK_HUNG] = SCOPE_HOST,
 	[PAXOS_REASON_DISK_REUSED] = SCOPE_HOST,
 	[PAXOS_REASON_VM_RESTORED] = SCOPE_HOST,
@@ -190,14 +190,20 @@ static const char *describe(const struct ipc_status *status)
 	return status->reason;
 }
 
+static bool proves_stall(const struct ipc_status *status, unsigned int reason)
+{
+	if (reason == PAXOS_REASON_DISK_HUNG && status->disk_idle)
+		return false;
+	return reason < sizeof(scopes) / sizeof(*scopes) && scopes[reason] == SCOPE_HOST;
+}
+
 struct health health_of(const struct ipc_status *status)
 {
 	unsigned int reason = health_reason(status);
 	struct health health = { .code = reason ? name_of_reason(reason) : NULL };
 
 	snprintf(health.text, sizeof(health.text), "%s", describe(status));
-	if (status->state != PAXOS_STATE_OK ||
-	    (reason < sizeof(scopes) / sizeof(*scopes) && scopes[reason] == SCOPE_HOST)) {
+	if (status->state != PAXOS_STATE_OK || proves_stall(status, reason)) {
 		health.scope = SCOPE_HOST;
 	} else if (health_is_stalled(status)) {
 		health.scope = group_full(status) ? SCOPE_GROUP : SCOPE_HOST;

@@ -277,6 +277,7 @@ struct ipc_status {
 	struct paxos_profile profile[PAXOS_PROFILES];	/* this node's first */
 	bool keep_copy;
 	uint64_t single_copy;	/* too few hosts have this many slots before @first */
+	bool disk_idle;		/* the disk hangs, but the log has nothing to write */
 	bool untrimmed;		/* the journal is filling up, and nothing will free space */
 	bool pinned;		/* this node leads because of a transfer, despite priorities */
 	bool slow_disk;

@@ -44,6 +44,8 @@ an_overwritten_disk_is_found() {
 	values 1 1 && sleep 1 && refuses 4 'overwritten superblocks' px 3 status kv --check
 }
 
+can_serve() { refuses 4 "\"can_serve\":$2" px "$1" -j status kv --check; } # node, true or false
+
 a_learner_asks_too() {
 	join_node 4 4 1 2 3 && px 1 member add kv 4 "$(address 4)" && sleep 3 && user_waits 4 5
 }
@@ -68,7 +70,10 @@ sleep 32
 ok "a failed disk is reported" is_known 2 disk-failed
 ok "a hung disk is reported" is_known 3 disk-hung
 ok "the node fails its check" refuses 4 'test of the idle disk failed' px 2 status kv --check
+ok "both nodes can still serve" eval 'can_serve 2 true && can_serve 3 true'
 heal 2
+ok "a node whose batch waits for a hung test cannot" eval \
+	'sleep 6 && values 1 1 && comes_true 3 can_serve 3 false'
 heal 3
 ok "both recover with their disks" eval 'all_vote && values 2 1 && same_logs 5'
 ok "an overwritten disk does not pass the test" an_overwritten_disk_is_found
