@@ -52,8 +52,8 @@ static void destroy_workqueues(void)
 		destroy_workqueue(paxos_storage_workqueue);
 	if (paxos_diskwork_workqueue)
 		destroy_workqueue(paxos_diskwork_workqueue);
-	if (paxos_flush_workqueue)
-		destroy_workqueue(paxos_flush_workqueue);
+	if (paxos_file_workqueue)
+		destroy_workqueue(paxos_file_workqueue);
 }
 
 static int __init paxos_init(void)
@@ -72,11 +72,13 @@ static int __init paxos_init(void)
 	paxos_workqueue = alloc_workqueue("paxos", WQ_UNBOUND, 0);
 	paxos_storage_workqueue = alloc_workqueue("paxos_storage", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	paxos_diskwork_workqueue = alloc_workqueue("paxos_chores", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	/* Freezable, so that a hibernating host writes to no file. */
-	paxos_flush_workqueue = alloc_workqueue("paxos_flush",
-						WQ_UNBOUND | WQ_MEM_RECLAIM | WQ_FREEZABLE, 0);
+	/*
+	 * Freezable, so that a hibernating host writes to no file.  Like the loop driver's queue,
+	 * it lacks WQ_MEM_RECLAIM, because a file system may wait for work that lacks it too.
+	 */
+	paxos_file_workqueue = alloc_workqueue("paxos_file", WQ_UNBOUND | WQ_FREEZABLE, 0);
 	if (!paxos_groups_workqueue || !paxos_workqueue || !paxos_storage_workqueue ||
-	    !paxos_diskwork_workqueue || !paxos_flush_workqueue)
+	    !paxos_diskwork_workqueue || !paxos_file_workqueue)
 		goto destroy_workqueues;
 	/* Register as a pernet device, so that sockets close before the namespace's devices go. */
 	err = register_pernet_device(&net_operations);

@@ -174,6 +174,26 @@ size_t paxos_device_map(struct bio *bio, void *data, size_t bytes)
 	return mapped;
 }
 
+static void wake_writer(struct bio *bio)
+{
+	complete(bio->bi_private);
+}
+
+static int submit_and_wait(struct paxos_device *device, struct bio *bio)
+{
+	DECLARE_COMPLETION_ONSTACK(done);
+
+	if (!device->writer || !op_is_write(bio_op(bio)))
+		return submit_bio_wait(bio);
+	bio->bi_private = &done;
+	bio->bi_end_io = wake_writer;
+	device->writer(device->writer_data, bio);
+	/* Like submit_bio_wait(), do not let a slow disk look like a hung task. */
+	while (!wait_for_completion_io_timeout(&done, HZ))
+		;
+	return blk_status_to_errno(bio->bi_status);
+}
+
 static int sync_transfer(struct paxos_device *device, blk_opf_t operation, u64 offset, void *data,
 			 size_t bytes)
 {
@@ -202,7 +222,7 @@ static int sync_transfer(struct paxos_device *device, blk_opf_t operation, u64 o
 			break;
 		}
 		WRITE_ONCE(device->transfer_us, ktime_to_us(ktime_get()));
-		err = submit_bio_wait(&device->bio);
+		err = submit_and_wait(device, &device->bio);
 		WRITE_ONCE(device->transfer_us, 0);
 		bio_uninit(&device->bio);
 		offset += part;

@@ -25,6 +25,8 @@ struct paxos_device {
 	struct list_head node;		/* in the list of all devices in use */
 	struct file *file;
 	struct block_device *bdev;
+	void (*writer)(void *data, struct bio *bio);	/* see paxos_journal_set_writer() */
+	void *writer_data;
 	u64 size;			/* bytes */
 	bool disowned;			/* all writes fail with -ESTALE; never cleared */
 	u64 transfer_us;		/* when @bio was submitted; 0: it is not in flight */

@@ -8,7 +8,7 @@
  * batch is encoded into one buffer under the engine lock.  It is submitted as one bio after the
  * lock is dropped, so that a hung device blocks only the engine thread.  The bio has FUA but no
  * PREFLUSH, because everything that the batch depends on is already durable.  For a journal in a
- * file, ../engine/backing.c can replace FUA with a cheaper flush.
+ * file, ../engine/backing.c takes the bio instead of the device.
  *
  * A batch may need memory: the large buffer, or a chunk of the slot index.  If the allocation
  * fails, the engine keeps the batch and retries.  A journal that backs storage allocates all of
@@ -203,7 +203,7 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
  */
 void paxos_journal_close(struct paxos_journal *journal)
 {
-	/* paxos_journal_written() drops its reference only after its last use of the journal. */
+	/* write_end_io() drops its reference only after its last use of the journal. */
 	if (!atomic_dec_and_test(&journal->users))
 		wait_for_completion(&journal->unused);
 	/* This waits for the read-ahead, which needs the device. */
@@ -240,16 +240,17 @@ void paxos_journal_on_complete(struct paxos_journal *journal, void (*wake)(void 
 }
 
 /**
- * paxos_journal_set_flush() - make batches durable by a callback instead of FUA
- * @journal: open journal with no write in flight
- * @flush: called from any context with the offset of a batch that has reached the device's cache;
- *	must arrange for paxos_journal_written() once the batch is durable
- * @data: first argument of @flush; must stay valid until paxos_journal_close() returns
+ * paxos_journal_set_writer() - pass all writes to a callback instead of the device
+ * @journal: open journal that has not been written yet
+ * @writer: called in process context; must not wait, and must end the bio once it is durable and
+ *	visible to reads of the device
+ * @data: first argument of @writer; must stay valid until paxos_journal_close() returns
  */
-void paxos_journal_set_flush(struct paxos_journal *journal, void (*flush)(void *, u64), void *data)
+void paxos_journal_set_writer(struct paxos_journal *journal, void (*writer)(void *, struct bio *),
+			      void *data)
 {
-	journal->flush = flush;
-	journal->flush_data = data;
+	journal->device.writer = writer;
+	journal->device.writer_data = data;
 }
 
 /**
@@ -292,7 +293,7 @@ static void record_failure(struct paxos_journal *journal, int err)
 	if (err == -ENOSPC && journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX)
 		what = "the journal is full";
 	else if (err == -ENOSPC)
-		what = "the device is out of space but the journal is not (thin provisioning?)";
+		what = "the storage is out of space but the journal is not (thin provisioning, or a full file system?)";
 	else if (err == -ESTALE)
 		what = "the node was started from this device while this host slept";
 	else if (err == -EMEDIUMTYPE)
@@ -313,13 +314,20 @@ static void record_failure(struct paxos_journal *journal, int err)
  */
 void paxos_journal_check_resume(struct paxos_journal *journal)
 {
+	int err = paxos_journal_check_supers(journal);
+
+	if (err)
+		record_failure(journal, err);
+}
+
+int paxos_journal_check_supers(struct paxos_journal *journal)
+{
 	int err;
 
 	do
 		err = paxos_supers_check(&journal->supers);
 	while (err == -ENOMEM && !schedule_timeout_idle(HZ / 10));
-	if (err)
-		record_failure(journal, err);
+	return err;
 }
 
 int paxos_journal_test_read(struct paxos_journal *journal, u32 *copy)
@@ -476,9 +484,13 @@ static void count_write(struct paxos_journal *journal)
 	paxos_sizing_measure(&journal->sizing, journal->flight.bytes, took_us);
 }
 
-/* The batch in flight is durable, or has failed with @err.  Any context. */
-void paxos_journal_written(struct paxos_journal *journal, int err)
+/* The batch in flight is durable, or has failed.  Any context. */
+static void write_end_io(struct bio *bio)
 {
+	struct paxos_journal *journal = bio->bi_private;
+	int err = blk_status_to_errno(bio->bi_status);
+
+	bio_uninit(bio);
 	trace_paxos_journal_written(journal->path, journal->flight.sequence,
 				    journal->flight.bytes, err);
 	if (err) {
@@ -492,18 +504,6 @@ void paxos_journal_written(struct paxos_journal *journal, int err)
 	wake_engine(journal);
 	if (atomic_dec_and_test(&journal->users))
 		complete(&journal->unused);
-}
-
-static void write_end_io(struct bio *bio)
-{
-	struct paxos_journal *journal = bio->bi_private;
-	int err = blk_status_to_errno(bio->bi_status);
-
-	bio_uninit(bio);
-	if (journal->flush && !err)
-		journal->flush(journal->flush_data, journal->flight.address);
-	else
-		paxos_journal_written(journal, err);
 }
 
 /**
@@ -563,7 +563,7 @@ void paxos_journal_submit(struct paxos_journal *journal)
 	 * exempts the write from writeback throttling.
 	 */
 	bio_init(&journal->bio, journal->device.bdev, journal->flight.vecs, blocks,
-		 REQ_OP_WRITE | REQ_SYNC | REQ_IDLE | (journal->flush ? 0 : REQ_FUA));
+		 REQ_OP_WRITE | REQ_SYNC | REQ_IDLE | REQ_FUA);
 	journal->bio.bi_iter.bi_sector = journal->flight.address >> SECTOR_SHIFT;
 	journal->bio.bi_end_io = write_end_io;
 	journal->bio.bi_private = journal;
@@ -573,6 +573,8 @@ void paxos_journal_submit(struct paxos_journal *journal)
 	atomic_inc(&journal->users);
 	if (READ_ONCE(journal->device.disowned))
 		bio_io_error(&journal->bio);
+	else if (journal->device.writer)
+		journal->device.writer(journal->device.writer_data, &journal->bio);
 	else
 		submit_bio(&journal->bio);
 	memalloc_noio_restore(flags);
@@ -586,7 +588,7 @@ void paxos_journal_submit(struct paxos_journal *journal)
  */
 bool paxos_journal_busy(const struct paxos_journal *journal)
 {
-	/* Pairs with paxos_journal_written(). */
+	/* Pairs with write_end_io(). */
 	return smp_load_acquire(&journal->busy);
 }
 

@@ -8,6 +8,7 @@
 
 #include "../core/restore.h"
 
+struct bio;
 struct netlink_ext_ack;
 struct paxos_journal;
 struct paxos_log;
@@ -85,9 +86,11 @@ void paxos_journal_set_stats(struct paxos_journal *journal, struct paxos_stats *
 /* Set the callback for completed writes.  It runs in any context, and must only wake a thread. */
 void paxos_journal_on_complete(struct paxos_journal *journal, void (*wake)(void *), void *data);
 
-/* Replace FUA with a callback, which reports its result through paxos_journal_written(). */
-void paxos_journal_set_flush(struct paxos_journal *journal, void (*flush)(void *, u64), void *data);
-void paxos_journal_written(struct paxos_journal *journal, int err);
+/* Pass all writes to @writer instead of the device.  Call this before the first write. */
+void paxos_journal_set_writer(struct paxos_journal *journal, void (*writer)(void *, struct bio *),
+			      void *data);
+/* Does the device show this incarnation's superblocks?  Process context; waits for the disk. */
+int paxos_journal_check_supers(struct paxos_journal *journal);
 
 /*
  * Write @batch as one bio; the journal must not be busy.  paxos_journal_prepare() runs under

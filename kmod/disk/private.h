@@ -150,8 +150,6 @@ struct paxos_journal {
 	u64 submitted_us;		/* when the batch in flight was prepared */
 	void (*wake)(void *data);
 	void *wake_data;
-	void (*flush)(void *data, u64 offset);	/* NULL: batches are written with FUA */
-	void *flush_data;
 	void (*lost)(void *data, u64 slot);
 	void *lost_data;
 	atomic_t users;			/* 1 for the opener, plus 1 for a write in flight */

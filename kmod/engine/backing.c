@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A journal in a file: holding the file, and flushing batches with fdatasync.
+ * A journal in a file: holding the file, and writing to it.
  *
- * The loop driver turns FUA into a full fsync.  Each write changes the file's timestamps, so that
- * also commits the file system's own journal.  On ext4 and XFS, a batch is therefore written
- * without FUA, and a work item then does an fdatasync.  All reads and writes still go through the
- * loop device, and all other writes keep their FUA.  ../disk/README.md, "Journals in files", says
- * why this is durable.
+ * Reads go through the loop device, but writes must not.  Some versions of its driver report a
+ * partial write as complete, and all turn FUA into a full fsync.  A work item therefore takes the
+ * journal's write bios one at a time, and completes each when it is durable in the file.
+ * ../disk/README.md, "Journals in files", says why this is durable.
  *
- * This file owns struct paxos_backing.  Everything but queue_flush() runs in process context.
+ * This file owns struct paxos_backing.  Everything runs in process context.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -17,16 +16,14 @@
 #include <linux/major.h>
 #include <linux/pagemap.h>
 #include <linux/sched/mm.h>
-#include <linux/sizes.h>
 #include <linux/slab.h>
+#include <linux/uio.h>
 
 #include "../compat.h"
 #include "../disk/journal.h"
 #include "backing.h"
 
-#define FOLIO_PAGES	(SZ_2M >> PAGE_SHIFT)	/* in the largest usual folio */
-
-struct workqueue_struct *paxos_flush_workqueue;
+struct workqueue_struct *paxos_file_workqueue;
 
 /* Watch the current task's file @fd, unless that is negative. */
 int paxos_backing_open(struct paxos_backing *backing, int fd, struct netlink_ext_ack *extack)
@@ -43,120 +40,223 @@ int paxos_backing_open(struct paxos_backing *backing, int fd, struct netlink_ext
 }
 
 /*
- * Read-ahead leaves large folios in the cache, and XFS before Linux 6.6 writes a whole folio back
- * for each batch in it.  So drop the clean pages around and ahead of the write position.
+ * The file system's fsync might omit the flush of the disk's cache, or hide its failure.  Ours
+ * comes first, because a flush proves nothing after one that has failed.
  */
-static void drop_large_folios(struct paxos_backing *backing)
+static int flush_and_fsync(struct file *file, loff_t start, loff_t end, int datasync)
 {
-	pgoff_t first = round_down(backing->offset >> PAGE_SHIFT, FOLIO_PAGES);
+	struct inode *inode = file_inode(file);
 
-	if (backing->dropped_end == first + 2 * FOLIO_PAGES)
-		return;
-	backing->dropped_end = first + 2 * FOLIO_PAGES;
-	invalidate_mapping_pages(backing->own->f_mapping, first, backing->dropped_end - 1);
+	return file_write_and_wait(file) ?: blkdev_issue_flush(inode->i_sb->s_bdev) ?:
+	       inode->i_fop->fsync(file, start, end, datasync);
 }
 
 /*
- * Flush the disk's cache if fdatasync might not, or might hide a failure.  This must come first,
- * because a flush proves nothing after one that has failed.
+ * An O_DSYNC write either uses FUA or ends in the file's fsync operation, and does not tell which.
+ * Replacing that operation adds the flush exactly when there was no FUA.
  */
-static int flush_disk(struct file *file)
+static const struct file_operations flushing_ops = { .fsync = flush_and_fsync };
+
+static bool needs_flush(const struct super_block *sb)
+{
+	return sb->s_magic == EXT4_SUPER_MAGIC ||
+	       (sb->s_magic == XFS_SUPER_MAGIC && !PAXOS_XFS_ALWAYS_FLUSHES);
+}
+
+/* Make a write without IOCB_DSYNC durable. */
+static int sync_file(const struct paxos_file_writer *writer)
+{
+	struct super_block *below;
+	int err;
+
+	if (writer->flags & IOCB_DSYNC)
+		return 0;
+	err = vfs_fsync(writer->file, 0);
+	/* An overlay passes the fsync on to its upper layer, with that layer's faults. */
+	below = d_real_inode(writer->file->f_path.dentry)->i_sb;
+	return err || !needs_flush(below) ? err : blkdev_issue_flush(below->s_bdev);
+}
+
+/* Rule 1.  Returns 0 if all of @bio is durable. */
+static int write_bio(struct paxos_file_writer *writer, struct bio *bio)
+{
+	struct file *file = writer->file;
+	errseq_t since = filemap_sample_wb_err(file->f_mapping);
+	size_t bytes = bio->bi_iter.bi_size;
+	struct iov_iter iter;
+	struct kiocb iocb;
+	ssize_t written;
+
+	iov_iter_bvec(&iter, WRITE, bio->bi_io_vec, bio->bi_vcnt, bytes);
+	init_sync_kiocb(&iocb, file);
+	iocb.ki_pos = bio->bi_iter.bi_sector << SECTOR_SHIFT;
+	iocb.ki_flags = writer->flags;
+	file_start_write(file);
+	written = writer->ops->write_iter(&iocb, &iter);
+	file_end_write(file);
+	if (written < 0)
+		return written;
+	if (written != bytes) {
+		pr_err_ratelimited("%pD: only %zd of %zu bytes were written; is the file system full?\n",
+				   file, written, bytes);
+		return -EIO;
+	}
+	/* The fsync of another user of the file may have consumed the error of this write. */
+	return sync_file(writer) ?: filemap_check_wb_err(file->f_mapping, since);
+}
+
+static struct bio *next_bio(struct paxos_file_writer *writer)
+{
+	struct bio *bio;
+
+	spin_lock(&writer->lock);
+	bio = bio_list_pop(&writer->bios);
+	spin_unlock(&writer->lock);
+	return bio;
+}
+
+/* Writes never overlap, so none can consume the error of another. */
+static void write_bios(struct work_struct *work)
+{
+	struct paxos_file_writer *writer = container_of(work, struct paxos_file_writer, work);
+	unsigned long flags = current->flags;
+	struct bio *bio;
+
+	/* As in the loop driver: the dirty pages of other disks may be waiting for this write. */
+	current->flags |= PF_LOCAL_THROTTLE | PF_MEMALLOC_NOIO;
+	while ((bio = next_bio(writer))) {
+		int err = write_bio(writer, bio);
+
+		/* Other errors have their own meanings for a journal. */
+		if (err)
+			bio->bi_status = err == -ENOSPC ? BLK_STS_NOSPC : BLK_STS_IOERR;
+		bio_endio(bio);
+	}
+	current_restore_flags(flags, PF_LOCAL_THROTTLE | PF_MEMALLOC_NOIO);
+}
+
+static void submit_write(void *data, struct bio *bio)
+{
+	struct paxos_file_writer *writer = data;
+
+	spin_lock(&writer->lock);
+	bio_list_add(&writer->bios, bio);
+	spin_unlock(&writer->lock);
+	queue_work(paxos_file_workqueue, &writer->work);
+}
+
+/* Returns 1 if @file holds the current superblock of @journal, 0 if not, or a negative error. */
+static int holds_superblock(struct file *file, const struct paxos_journal *journal)
+{
+	const struct paxos_super *current_super = paxos_journal_super(journal);
+	struct paxos_super *copy = kmalloc(sizeof(*copy), GFP_KERNEL);
+	u64 size = le64_to_cpu(current_super->device_size);
+	int result = 0;
+	u32 i;
+
+	if (!copy)
+		return -ENOMEM;
+	for (i = 0; i < PAXOS_SUPER_COPIES && result <= 0; i++) {
+		loff_t offset = paxos_super_offset(i, size);
+		ssize_t count = kernel_read(file, copy, sizeof(*copy), &offset);
+
+		if (count == -EIO || count == -ENOMEM)
+			result = count;
+		else if (count == sizeof(*copy) &&
+			 paxos_super_valid(copy, paxos_super_offset(i, size)) &&
+			 copy->sequence == current_super->sequence &&
+			 !memcmp(copy->disk, current_super->disk, sizeof(copy->disk)))
+			result = 1;
+	}
+	kfree(copy);
+	return result;
+}
+
+/* Choose how to write @file. */
+static int open_writer(struct paxos_file_writer *writer, struct file *file)
 {
 	struct super_block *sb = file_inode(file)->i_sb;
+	bool known = sb->s_magic == EXT4_SUPER_MAGIC || sb->s_magic == XFS_SUPER_MAGIC;
 
-	if (sb->s_magic == XFS_SUPER_MAGIC ? PAXOS_XFS_ALWAYS_FLUSHES : PAXOS_EXT4_ALWAYS_FLUSHES)
+	/* A private file has its own writeback errors, and its operations can be replaced. */
+	file = known ? dentry_open(&file->f_path, O_RDWR | O_LARGEFILE, file->f_cred) :
+		       get_file(file);
+	if (IS_ERR(file))
+		return PTR_ERR(file);
+	writer->file = file;
+	writer->ops = file->f_op;
+	spin_lock_init(&writer->lock);
+	INIT_WORK(&writer->work, write_bios);
+	if (!known)
 		return 0;
-	return file_write_and_wait(file) ?: blkdev_issue_flush(sb->s_bdev);
+	writer->flags = IOCB_DSYNC;
+	if (bdev_logical_block_size(sb->s_bdev) <= PAXOS_BLOCK_SIZE)
+		writer->flags |= IOCB_DIRECT;
+	if (needs_flush(sb))
+		file->f_op = &flushing_ops;
+	return 0;
 }
 
-/* Rule 1.  Like the loop driver, report every failure as -EIO. */
-static void flush_batch(struct work_struct *work)
+/**
+ * paxos_backing_start() - take over all writes of a journal, if it is in the watched file
+ * @backing: from paxos_backing_open()
+ * @journal: open journal that has not been written yet
+ *
+ * Called in a kernel thread.  paxos_backing_confirm() must follow paxos_journal_begin().
+ *
+ * Return: 0, also if the journal keeps writing to its device, or a negative error.
+ */
+int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal)
 {
-	struct paxos_backing *backing = container_of(work, struct paxos_backing, work);
-	unsigned int noio = memalloc_noio_save();
-	int err = flush_disk(backing->own) ?: vfs_fsync(backing->own, 1);
+	struct paxos_file_writer *writer = &backing->writer;
+	struct file *file = backing->file;
+	int err = 0;
 
+	if (!file || MAJOR(paxos_journal_bdev(journal)->bd_dev) != LOOP_MAJOR)
+		return 0;
+	if (file->f_mode & FMODE_READ && file->f_mode & FMODE_WRITE && file->f_op->write_iter)
+		err = holds_superblock(file, journal);
 	if (!err)
-		drop_large_folios(backing);
-	memalloc_noio_restore(noio);
-	paxos_journal_written(backing->journal, err ? -EIO : 0);
-}
-
-static void queue_flush(void *data, u64 offset)
-{
-	struct paxos_backing *backing = data;
-
-	backing->offset = offset;
-	queue_work(paxos_flush_workqueue, &backing->work);
-}
-
-/*
- * Is @file really behind the journal's device?  The loop driver does not tell a module, but no
- * other file has the superblock that was just written, with this incarnation's random session tag.
- */
-static bool holds_journal(struct file *file, const struct paxos_journal *journal)
-{
-	const struct paxos_super *written = paxos_journal_super(journal);
-	struct paxos_super *found = kmalloc(sizeof(*found), GFP_KERNEL);
-	loff_t offset = paxos_super_offset(0, i_size_read(file_inode(file)));
-	bool same;
-
-	same = found && kernel_read(file, found, sizeof(*found), &offset) == sizeof(*found) &&
-	       !memcmp(found->disk, written->disk, sizeof(found->disk)) &&
-	       !memcmp(found->session_tag, written->session_tag, sizeof(found->session_tag));
-	kfree(found);
-	return same;
+		pr_warn("%s: the backing file is read-only or another file; writing to the loop device\n",
+			paxos_journal_device(journal));
+	if (err <= 0)
+		return err;
+	/* Every later write is durable by itself, so this is all that REQ_PREFLUSH needs. */
+	err = open_writer(writer, file) ?: vfs_fsync(writer->file, 1);
+	if (err)
+		return err;
+	paxos_journal_set_writer(journal, submit_write, writer);
+	pr_info("%s: commits use %s\n", paxos_journal_device(journal),
+		writer->flags & IOCB_DIRECT ? "direct I/O" : "fsync");
+	return 0;
 }
 
 /*
- * Take over the flushes of @journal's batches, if that is known to be durable.  Called in a kernel
- * thread, after paxos_journal_begin() and before the engine's first write.
+ * The loop driver does not tell a module which file it has, and paxos_backing_start() cannot tell
+ * a fresh copy from the original.  So the new incarnation must be read back through the device.
  */
-void paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal)
+int paxos_backing_confirm(struct paxos_backing *backing, struct paxos_journal *journal)
 {
-	struct file *file = backing->file, *own;
-	unsigned long type = file ? file_inode(file)->i_sb->s_magic : 0;
-
-	if ((type != EXT4_SUPER_MAGIC && type != XFS_SUPER_MAGIC) ||
-	    MAJOR(paxos_journal_bdev(journal)->bd_dev) != LOOP_MAJOR ||
-	    !(file->f_mode & FMODE_READ))
-		return;
-	/*
-	 * Linux reports a writeback error once to each open file.  With the loop driver's file, the
-	 * flush of a superblock could consume the error of a batch, or the reverse.
-	 */
-	own = dentry_open(&file->f_path, O_RDONLY | O_LARGEFILE | O_NOATIME, file->f_cred);
-	if (IS_ERR(own))
-		return;
-	if (!holds_journal(own, journal)) {
-		__fput_sync(own);
-		return;
-	}
-	backing->own = own;
-	backing->journal = journal;
-	INIT_WORK(&backing->work, flush_batch);
-	paxos_journal_set_flush(journal, queue_flush, backing);
-	pr_info("%s: commits use fdatasync\n", paxos_journal_device(journal));
-}
-
-/* Keep the error of a disk test from failing the next batch.  No batch may be in flight. */
-void paxos_backing_clear_error(struct paxos_backing *backing)
-{
-	if (backing->own && file_check_and_advance_wb_err(backing->own))
-		pr_debug("%s: cleared a writeback error\n", paxos_journal_device(backing->journal));
+	return backing->writer.file ? paxos_journal_check_supers(journal) : 0;
 }
 
 /* Close the file, if any, and @journal.  Also needed after paxos_backing_open() has failed. */
 void paxos_backing_close(struct paxos_backing *backing, struct paxos_journal *journal)
 {
+	struct paxos_file_writer *writer = &backing->writer;
+
 	/* In this order, the loop device drops the last reference to its file, without a delay. */
 	if (backing->file)
 		fput(backing->file);
 	backing->file = NULL;
-	/* This waits for the last flush. */
+	/* This waits for the last write. */
 	paxos_journal_close(journal);
+	if (!writer->file)
+		return;
+	cancel_work_sync(&writer->work);
+	if (writer->file->f_op == &flushing_ops)
+		writer->file->f_op = writer->ops;
 	/* A group that has started ends in a kernel thread, where fput() would be deferred. */
-	if (backing->own)
-		__fput_sync(backing->own);
-	backing->own = NULL;
+	__fput_sync(writer->file);
+	writer->file = NULL;
 }

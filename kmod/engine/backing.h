@@ -9,6 +9,7 @@
 #ifndef _PAXOS_BACKING_H
 #define _PAXOS_BACKING_H
 
+#include <linux/bio.h>
 #include <linux/file.h>
 #include <linux/fs.h>
 #include <linux/netlink.h>
@@ -16,26 +17,30 @@
 
 struct paxos_journal;
 
-extern struct workqueue_struct *paxos_flush_workqueue;
+extern struct workqueue_struct *paxos_file_workqueue;
 
 /* The journal's error once the file is deleted.  No block device reports it. */
 #define PAXOS_BACKING_DELETED	(-EIDRM)
 
+/* Writes a journal's bios to its file. */
+struct paxos_file_writer {
+	struct file *file;		/* NULL: the journal writes to its device */
+	const struct file_operations *ops;	/* the file system's own */
+	int flags;			/* IOCB_*; without IOCB_DSYNC, an fsync follows */
+	spinlock_t lock;		/* protects @bios; process context */
+	struct bio_list bios;		/* at most a batch and one synchronous write */
+	struct work_struct work;
+};
+
 struct paxos_backing {
 	struct file *file;		/* NULL: none was given */
 	loff_t size;			/* at the start */
-
-	/* For flushing batches. */
-	struct file *own;		/* @file, opened again; NULL: the loop driver flushes */
-	struct paxos_journal *journal;
-	struct work_struct work;
-	u64 offset;			/* of the batch in flight */
-	pgoff_t dropped_end;		/* the end of the last range of drop_large_folios() */
+	struct paxos_file_writer writer;
 };
 
 int paxos_backing_open(struct paxos_backing *backing, int fd, struct netlink_ext_ack *extack);
-void paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal);
-void paxos_backing_clear_error(struct paxos_backing *backing);
+int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal);
+int paxos_backing_confirm(struct paxos_backing *backing, struct paxos_journal *journal);
 void paxos_backing_close(struct paxos_backing *backing, struct paxos_journal *journal);
 
 /* The error with which the journal must fail, or 0. */

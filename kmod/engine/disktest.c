@@ -6,7 +6,7 @@
  *
  * A test changes no durable state, so its failure does not suspend the node.  Otherwise a short
  * outage of shared storage would stop a whole idle group for good.  The node only reports that it
- * cannot vote, until a test or a batch succeeds.
+ * cannot vote, until a test or a batch succeeds.  Its applications keep serving.
  *
  * The engine starts the tests, and super_work (diskwork.c) runs them, so that they overlap no
  * update of the superblocks.
@@ -47,11 +47,8 @@ void paxos_disktest_run(struct paxos_group *group)
 	if (!READ_ONCE(test->queued))
 		return;
 	err = paxos_journal_test_read(group->journal, &copy);
-	if (!err && exclude_batches(group)) {
+	if (!err && exclude_batches(group))
 		err = paxos_journal_test_write(group->journal, copy);
-		if (err)
-			paxos_backing_clear_error(&group->backing);
-	}
 	mutex_lock(&group->lock);
 	test->ended_us = ktime_to_us(ktime_get());
 	if (err || test->writing)
@@ -76,7 +73,8 @@ static void start_if_due(struct paxos_group *group)
 		return;
 	/*
 	 * A write to a frozen file system would keep the node from stopping until the thaw.  A
-	 * backup may freeze all hosts at once, so a short freeze must not end their reads.
+	 * short freeze is not reported: a backup may freeze all hosts at once, and programs that
+	 * were built with version 0.5.0 or older stop serving for any hung disk.
 	 */
 	if (paxos_backing_frozen(&group->backing)) {
 		test->frozen_us = test->frozen_us ?: group->now_us + IDLE_US;

@@ -104,6 +104,11 @@ void paxos_engine_start(struct paxos_group *group)
 			   "out of memory; restart the group", -ENOMEM);
 		goto out;
 	}
+	err = paxos_backing_start(&group->backing, group->journal);
+	if (err) {
+		fail_start(group, PAXOS_REASON_START_FAILED, "cannot read or flush the file", err);
+		goto out;
+	}
 	paxos_journal_set_election(group->journal, group->election_ms);
 	/* Rule 7: if replay finds that state was lost, the intact slots stay readable here. */
 	err = paxos_journal_replay(group->journal, group->replica, group->fx, group->log,
@@ -116,8 +121,10 @@ void paxos_engine_start(struct paxos_group *group)
 		err = paxos_journal_begin(group->journal, group->nonce);
 		why = "cannot write the superblocks";
 	}
-	if (!err)
-		paxos_backing_start(&group->backing, group->journal);
+	if (!err) {
+		err = paxos_backing_confirm(&group->backing, group->journal);
+		why = "the loop device does not show what was written to the backing file";
+	}
 	if (paxos_resumed(&group->resume))
 		fail_start(group, PAXOS_REASON_VM_RESTORED, PAXOS_RESUMED_REASON, 0);
 	else if (err == -EUCLEAN)

@@ -3,20 +3,22 @@
  * Loop devices, through which the module uses a regular file.
  *
  * A single ioctl attaches the file and sets autoclear, so the device cannot outlive its last
- * user, wherever this process is killed.  The loop driver turns a flush into fsync(), and the
- * block layer turns a FUA write into a write and a flush.
+ * user, wherever this process is killed.  The module reads through the device, and writes the file
+ * itself.
  *
- * The device uses the page cache.  With direct I/O, the loop driver of many kernels ignores a
- * freeze of the file system, and writes to it while a snapshot is taken.
+ * Modules up to 0.5.0 write through the device too, so it must pass flushes on, and use the page
+ * cache.  With direct I/O, the loop driver of many kernels ignores a freeze of the file system.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
 #include <linux/loop.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/sysmacros.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "../cli/modprobe.h"
@@ -161,6 +163,20 @@ static void drop_cache(int file)
 	posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
 }
 
+/*
+ * A power cut just after e4defrag has moved a file undoes the move, and loses the durable writes
+ * that followed it.  e4defrag skips locked files, but does not see flock().  This lock ends with
+ * the loop device too.
+ */
+static void prevent_defragmentation(int file)
+{
+	struct flock lock = { .l_type = F_RDLCK };
+	struct statfs system;
+
+	if (!fstatfs(file, &system) && system.f_type == EXT4_SUPER_MAGIC)
+		fcntl(file, F_OFD_SETLK, &lock);
+}
+
 int loop_attach(const char *path, int file, int *fd)
 {
 	int number, control = open_control();
@@ -169,6 +185,7 @@ int loop_attach(const char *path, int file, int *fd)
 		return fail(EXIT_REFUSED,
 			    "cannot open %s: %s; a node on a file (%s) needs root and the loop driver",
 			    LOOP_CONTROL, strerror(errno), path);
+	prevent_defragmentation(file);
 	drop_cache(file);
 	for (unsigned int tries = 1;; tries++) {
 		number = ioctl(control, LOOP_CTL_GET_FREE);
