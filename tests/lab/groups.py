@@ -8,16 +8,17 @@ from common import INSTALL_KEY, KEY_FILE, on_each
 
 
 class Group:
-    def __init__(self, lab, device="/dev/vda", options="", paxosctl="paxosctl"):
+    def __init__(self, lab, device="/dev/vda", options="", paxosctl="paxosctl", hosts=(1, 2, 3)):
         """The options are those of "group add"."""
         self.lab, self.device, self.options, self.paxosctl = lab, device, options, paxosctl
         self.cluster = uuid.uuid4()
-        self.node_on = {host: host for host in (1, 2, 3)}
+        self.node_on = {host: host for host in hosts}
+        self.voters = ",".join(map(str, hosts))
 
     def format(self, host, options="", join=False):
         self.lab.must(host, f"{self.paxosctl} format {self.device} --cluster {self.cluster}"
-                      f" --node {self.node_on[host]} {'--join' if join else '--voters 1,2,3'}"
-                      f" {options}")
+                      f" --node {self.node_on[host]}"
+                      f" {'--join' if join else '--voters ' + self.voters} {options}")
 
     def start(self, host):
         """Load the module if necessary, and start the node without waiting for a leader."""

@@ -19,7 +19,7 @@ lab=$(cd "$(dirname "$0")" && pwd)
 . "$lab/cache.sh"
 
 # Some may be built into a kernel or missing from it (dm-dust from Debian's).
-modules="virtio_pci virtio_blk virtio_net virtio_console
+modules="virtio_pci virtio_blk virtio_net virtio_console virtio_scsi sd_mod
 	 veth tun bridge dummy vrf sch_netem sch_prio sch_tbf sch_htb cls_u32 cls_matchall act_mirred act_pedit
 	 nf_tables nft_nat nft_masq nft_chain_nat
 	 null_blk brd loop overlay ext4 dm-mod dm-flakey dm-log-writes dm-delay dm-dust dm-thin-pool

@@ -33,7 +33,7 @@ declare -A packages=(
 	[ci]="git ccache linux-source flex bison bc lz4 libssl-dev
 		 sparse clang libclang-rt-dev llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
-		 xfsprogs rsync"
+		 xfsprogs btrfs-progs rsync"
 
 	# make kunit: User-mode Linux
 	[kunit]="build-essential linux-source xz-utils flex bison bc git python3 rsync"

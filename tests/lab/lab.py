@@ -262,6 +262,8 @@ class Guest:
             "-device", "virtio-serial-pci",
         ]
         command += lab.settings["qemu"]
+        if lab.settings["fua"]:
+            command += ["-device", "virtio-scsi-pci"]
         for port in ("in", "out", "err"):
             command += ["-chardev", f"pipe,id={port},path={self.dir}/{port}",
                         "-device", f"virtserialport,chardev={port},name={port}"]
@@ -277,6 +279,10 @@ class Guest:
         command = ["-blockdev",
                    f"driver=file,node-name=f{index},filename={image},cache.no-flush=on"]
         device = "virtio-blk-pci,drive={},serial=disk%d,write-cache=on" % index
+        # A merged request can have IOV_MAX vectors, and then fails when the log adds its own.
+        unmerged = ",request-merging=off"
+        if self.lab.settings["fua"]:
+            device, unmerged = "scsi-hd,drive={},dpofua=on,write-cache=on", ""
         if not self.lab.settings["cuts"]:
             return command + ["-device", device.format(f"f{index}")]
         tool("cp", "--sparse=always", image, base)
@@ -285,8 +291,7 @@ class Guest:
             "-blockdev", f"driver=file,node-name=l{index},filename={log},cache.no-flush=on",
             "-blockdev", f"driver=blklogwrites,node-name=b{index},file=f{index},log=l{index},"
                          "log-super-update-interval=1,log-sector-size=512",
-            # A merged request can have IOV_MAX vectors, and then fails when the log adds its own.
-            "-device", device.format(f"b{index}") + ",request-merging=off",
+            "-device", device.format(f"b{index}") + unmerged,
         ]
 
     def _pid(self):
@@ -400,11 +405,12 @@ class Lab:
 
     @classmethod
     def create(cls, kernel="stock", files=(), disks=("64M",), memory_mb=None, cpus=1, append="",
-               virtual_time=False, apic_timer=False, cuts=True, qemu=()):
+               virtual_time=False, apic_timer=False, cuts=True, qemu=(), fua=False):
         """A new lab, with nothing running yet; not `cuts`: nobody will cut its power.
 
         `apic_timer`: keep the usual timer in virtual time, as benchmarks do. See README.md.
         `qemu`: more arguments of QEMU's.
+        `fua`: SCSI disks with FUA; the guest must load virtio_scsi and sd_mod.
         """
         if os.environ.get("PAXOS_LAB_ACCEL") == "fast" and not virtual_time:
             cpus = 1  # with two, the guest's boot times out
@@ -416,7 +422,7 @@ class Lab:
             "systems": {}, "disks": list(disks), "cpus": cpus,
             "memory_mb": memory_mb or (1024 if "/debug-" in kernel_dir else 384),
             "append": append, "network": None, "virtual_time": virtual_time,
-            "cuts": cuts, "qemu": list(qemu),
+            "cuts": cuts, "qemu": list(qemu), "fua": fua,
         }
         try:
             settings |= prepare_system(kernel_dir, directory / "initramfs", files)

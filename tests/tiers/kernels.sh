@@ -11,8 +11,10 @@ add_tier kernels kcsan 900 "KCSAN reports no data race while all kinds of users 
 add_tier kernels stock-rt 600 "Debian 12 with PREEMPT_RT, on two CPUs: the cluster tests and the
 	quick lock selftests."
 add_tier kernels stock-arm64 600 "Debian 12 for arm64: the cluster tests."
-add_tier kernels stock-trixie 500 "Debian 13: the cluster tests and the quick lock selftests; with
-	LONG=1, the tests of stock-sid."
+add_tier kernels stock-trixie 500 "Debian 13: the cluster tests, the quick lock selftests and the tier
+	datasync; with LONG=1, the tests of stock-sid."
+add_tier kernels powercuts-files 1200 "Power cuts of a sole voter with its journal on ext4 and XFS, on
+	Debian 12 and 13, on disks with and without FUA. Size: 5 cuts for each; with LONG=1, 20."
 add_tier kernels stock-trixie-backports 500 "Debian 13's backports: the tests of stock-trixie."
 add_tier kernels stock-bullseye 400 "Debian 11's 5.10, which takes the old side of every probe in
 	Kbuild: the cluster tests, fragmented memory and the tier datasync. The lock module is only
@@ -27,7 +29,7 @@ add_tier kernels mixed 100 "Two x86-64 hosts and one arm64 host form an encrypte
 add_tier kernels vm-snapshots 100 "On Debian 13, a migrated VM continues, and one that was restored
 	from a snapshot stops voting."
 
-need root stock-{sid,trixie,trixie-backports,bullseye} vm-snapshots
+need root stock-{sid,trixie,trixie-backports,bullseye} vm-snapshots powercuts-files
 
 cluster_tests_on() { # kernel, guest's options...
 	builds_for "$1" && selftests "$1" full 2700 "$cluster_parts teardown" "${@:2}"
@@ -56,8 +58,21 @@ some_selftests_on() { # kernel
 }
 
 tier_stock-sid() { all_selftests_on stock-sid && datasync_on stock-sid; }
-tier_stock-trixie() { "$(sized some all)_selftests_on" stock-trixie; }
+tier_stock-trixie() { "$(sized some all)_selftests_on" stock-trixie && datasync_on stock-trixie; }
 tier_stock-trixie-backports() { "$(sized some all)_selftests_on" stock-trixie-backports; }
+
+tier_powercuts-files() {
+	local kernel type fua
+	for kernel in stock stock-trixie; do
+		for type in ext4 xfs; do
+			for fua in "" --fua; do
+				with_module $kernel tests/system/powercuts "$(sized 5 20)" --alone \
+					--kernel $kernel --file $type $fua || return
+			done
+		done
+	done
+}
+
 tier_stock-oldest() { builds_for stock-oldest; }
 tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest; }
 

@@ -33,8 +33,10 @@ add_tier lab storage-long 150 "Flipped bits, and every flush point of a run. Siz
 	LONG=1, 500."
 add_tier lab files 50 "Nodes on files, and the sandbox: locking, cleanup after kills, and full or
 	frozen file systems."
-add_tier ci datasync 25 "A commit to a file on ext4 or XFS takes one write. A write error, a
-	freeze and a deletion stop the commits."
+add_tier ci datasync 60 "A commit to a file takes one durable write. A write error, a partial write,
+	a freeze and a deletion stop the commits. A Btrfs mirror loses nothing."
+add_tier lab datasync-mutants 200 "The tier datasync exposes a module that omits the flush, the FUA
+	or the length check of a file's writes."
 add_tier lab startup 60 "Recovery time, compared with the disk's read speed. Size: 100,000 slots;
 	with LONG=1, a million."
 add_tier none steady 150 "Under a constant load that every node can sustain, no node lags and the
@@ -148,13 +150,28 @@ tier_files() {
 }
 
 datasync_on() { # kernel
-	local xfs
-	xfs=$(tests/lab/xfs-files "$1" | sed 's/^/--file=/')
+	local files
+	files=$({ tests/lab/xfs-files "$1" && tests/lab/btrfs-files "$1"; } | sed 's/^/--file=/')
 	# shellcheck disable=SC2086 # several words
-	in_guest "$1" full 600 datasync --virtual-time --file /sbin/mkfs.ext4:/bin/ $xfs
+	in_guest "$1" full 900 "datasync filesystems" --virtual-time --file /sbin/mkfs.ext4:/bin/ \
+		--file=/usr/sbin/{xfs_io,e4defrag}:/bin/ --file /usr/bin/chattr:/bin/chattr-full $files
 }
 
 tier_datasync() { datasync_on stock; }
+
+fails_datasync() { # mutant, the test that must fail
+	local module output verdict=ok
+	module=$(modules stock "tests/system/$1.mutant") || return
+	output=$(MODULES=$module PARTS=filesystems datasync_on stock 2>&1)
+	grep -q "^not ok .* - $2" <<<"$output" || { verdict="not ok"; echo "# ${output//$'\n'/$'\n'# }"; }
+	echo "$verdict - $1 fails the test '$2'"
+}
+
+tier_datasync-mutants() {
+	fails_datasync no-flush "without FUA, ext4 without a journal" &&
+		fails_datasync no-fdatasync "with FUA, a commit to ext4" &&
+		fails_datasync no-length-check "a partial write"
+}
 
 tier_reused() {
 	tests/lab/install.sh disks && in_guest stock lab 900 reused --virtual-time \

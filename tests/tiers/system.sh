@@ -18,7 +18,7 @@ add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on e
 	of a group that was created without options. Size: 9, 2, 2 and 1; with LONG=1, 200, 20, 20
 	and 1. An ordered stream of 100,000 lines survives a cut too."
 add_tier lab powercuts-mutants 200 "The power cuts expose a module that omits REQ_FUA, and one
-	that omits the fdatasync of a file."
+	that omits the flush or the FUA of a file."
 add_tier lab operator 400 "Seeded sequences of procedures and mistakes, under load. Further seeds
 	run the procedure commands with each kind of application. Size: 13 and 7 seeds; with LONG=1,
 	113 and 40."
@@ -107,7 +107,9 @@ tier_powercuts-mutants() {
 	module=$(modules stock tests/system/no-fua.mutant) || return
 	fails_powercuts "a module without REQ_FUA" --module "$module"
 	module=$(modules stock tests/system/no-fdatasync.mutant) || return
-	fails_powercuts "a module without fdatasync" --module "$module" --file ext4
+	fails_powercuts "a module that does not flush a file" --module "$module" --file ext4 --alone
+	fails_powercuts "a module that writes a file without FUA" --module "$module" --file ext4 \
+		--alone --fua
 }
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }

@@ -11,6 +11,7 @@
  *	rawclient keys GROUP			refusals that quote their request: "wiped" or
  *						"quoted" for its keys
  *	rawclient add DEVICE [exclusive]	start a group on it: "add: ERRNO MESSAGE"
+ *	rawclient add DEVICE exclusive FILE	the same, with FILE as its backing file
  *	rawclient retain GROUP SLOTS		set it, and add an exclusive group with it
  *	rawclient as GID ...			any of these, by a socket that was opened
  *						before this process went over to that group
@@ -220,6 +221,10 @@ static int add(int count, char **word)
 	raw_put_string(PAXOS_A_DEVICE, word[0]);
 	raw_put(PAXOS_A_DEVICE_FD, &fd, sizeof(fd));
 	raw_put(PAXOS_A_LISTEN, &address, sizeof(address));
+	if (count > 2) {
+		fd = open(word[2], O_RDWR);
+		raw_put(PAXOS_A_BACKING_FD, &fd, sizeof(fd));
+	}
 	try("add");
 	return 0;
 }

@@ -30,8 +30,7 @@ begin_on() { # type, mkfs's options...
 
 blocks_written() { awk '{ print $7 / 8 }' $counters; }
 
-# The pauses let the file's timestamps change.  The first commits may fall into a large folio, and
-# the file system may commit its own journal once.
+# The pauses let the file's timestamps change.  The file system may commit its own journal meanwhile.
 commit_values() { # how many of 50 must write just one block
 	local before after i single=0
 	for i in {1..50}; do
@@ -96,11 +95,11 @@ for mkfs in "ext4 -F -b 4096 -N 64" "xfs -f"; do
 	type=${mkfs%% *}
 	# shellcheck disable=SC2086 # several words
 	ok "$type: a node starts" begin_on $mkfs
-	ok "$type: a commit writes one block" commit_values 17
+	ok "$type: a commit writes one block" commit_values 45
 	ok "$type: a frozen file system is not written, and commits wait" waits_for_the_thaw
 	ok "$type: a write error fails the commit and stops the node" stops_at_an_error
 	ok "$type: the file system can be unmounted, and the values remain" restarts_intact
-	ok "$type: a commit to the existing file writes one block" commit_values 17
+	ok "$type: a commit to the existing file writes one block" commit_values 45
 	ok "$type: a deleted file stops the node" stops_when_deleted
 done
 ok "ext4 without a journal: a node starts" begin_on ext4 -F -b 4096 -N 64 -O ^has_journal
