@@ -16,6 +16,8 @@ THIN_BYTES_PER_S = 10e6 / 8
 FAR_RTT_S = 0.64
 FAR_ELECTION_MS = 8000
 FOLLOWER_RTT_MS = 20
+THINNEST_BYTES_PER_S = 2e6 / 8
+SMALL_VALUE_BYTES = 200
 LARGE_VALUE_BYTES = 32768
 LIBRARY_VALUE_BYTES = 1024
 REDIS_VALUE_BYTES = 5000
@@ -49,6 +51,7 @@ SCENARIOS = {
     "slow-sender": {"paxos": 3, "etcd": 3},
     "thin": {"paxos": 3, "etcd": 2},
     "thin-sender": {"paxos": 3, "etcd": 2},
+    "thin-small": {"paxos": 3, "etcd": 2},
     "tcp": {"paxos": 3, "etcd": 2},
     "loss": {"paxos": 3, "etcd": 2},
     "tail": {"paxos": 3, "etcd": 2},
@@ -66,9 +69,13 @@ SCENARIOS = {
     "crash-thin": {"paxos": 3, "etcd": 2},
     "follower": {"paxos": 3, "etcd": 3},
     "paced": {"paxos": 3, "etcd": 3},
+    "idle": {"paxos": 3, "etcd": 2},
     "start": {"paxos": 5, "etcd": 5},
     "files": {"paxos": 3, "etcd": 3},
     "files-cache": {"paxos": 3, "etcd": 3},
+    "files-flush": {"paxos": 3, "etcd": 3},
+    "files-dirty": {"paxos": 3, "etcd": 3},
+    "files-read": {"paxos": 3},
     "disk-writes": {"paxos": 2, "etcd": 2},
     "disk-reads": {"paxos": 2},
     "stream": {"paxos": 3},
@@ -269,6 +276,27 @@ def in_a_file(case: str, name: str) -> list[Row]:
                 lambda v: v(f"{case}, disk", "writes") / v(f"{case}, disk", "count"), at_most=1.1)]
 
 
+def slow_flushes(scenario: str, what: str, over_device: float | None = None,
+                 over_peer: float | None = None) -> list[Row]:
+    rows = [Row(scenario, f"Median commit {what}, device, ms", lambda v: v("device", "p50_ms"))]
+    for case, name in (("ext4", "ext4"), ("xfs", "XFS")):
+        rows += [Row(scenario, f"The same, file on {name}, ms", lambda v, c=case: v(c, "p50_ms")),
+                 Row(scenario, f"File on {name} / device",
+                     lambda v, c=case: v.ratio(c, "device", "p50_ms"), at_most=over_device),
+                 Row(scenario, f"File on {name} / etcd",
+                     lambda v, c=case: over_etcd(v, c, "p50_ms"), at_most=over_peer)]
+    return rows
+
+
+def file_instructions(case: str, name: str) -> list[Row]:
+    return [*instructions(case, f"file on {name}"),
+            *(Row("paced", f"File on {name} / device, {what}",
+                  lambda v, load=load: v.ratio(f"{case}, {load}", f"device, {load}", "each_us"),
+                  at_most=goal)
+              for load, what, goal in (("paced", "at 200 values a second", 1.35),
+                                       ("depth 1", "without pauses", 1.5)))]
+
+
 def instructions(case: str, name: str, paced_at_most: float | None = None) -> list[Row]:
     return [Row("paced", f"Thousand instructions per commit at 200 values a second, {name}",
                 lambda v: v(f"{case}, paced", "each_us"), at_most=paced_at_most),
@@ -321,12 +349,20 @@ ROWS = [
     Row("files", "Median commit on 2 ms disks, device, ms", lambda v: v("device", "p50_ms")),
     *in_a_file("ext4", "ext4"),
     *in_a_file("xfs", "XFS"),
-    *(Row("files-cache", f"Median commit if each flush takes 2 ms too, {name}, ms",
-          lambda v, case=case: v(case, "p50_ms"))
-      for case, name in (("device", "device"), ("ext4", "file on ext4"), ("xfs", "file on XFS"))),
+    *slow_flushes("files-cache", "with FUA and slow flushes", over_device=1.1),
+    *slow_flushes("files-flush", "with slow flushes and no FUA", over_peer=0.9),
+    *slow_flushes("files-dirty", "if only a dirty cache flushes slowly"),
+    *(Row("files-read", what, lambda v, case=case: v(case, "ms"))
+      for case, what in (("first read", "First read of 4,000 old slots from a file, ms"),
+                         ("second read", "Second read, ms"),
+                         ("restart", "Restart of a follower with 15,000 slots, ms"))),
     *instructions("device", "device (etcd: tmpfs)", 200),
-    *instructions("ext4", "file on ext4"),
+    *file_instructions("ext4", "ext4"),
+    *file_instructions("xfs", "XFS"),
     Row("paced", "Packets per commit at 200 values a second", lambda v: v("device, paced", "packets")),
+    Row("idle", "Wake-ups of an idle node per second", lambda v: v("idle", "wakes"), at_most=70),
+    Row("idle", "Its thousand instructions per second", lambda v: v("idle", "each_us"), at_most=1700),
+    Row("idle", "Its packets per second", lambda v: v("idle", "packets")),
     Row("start", "First commit after all voters start / election timeout",
         lambda v: v("first commit", "ms") / ELECTION_MS, at_most=0.3),
     Row("stop", "Pause at a planned stop of the leader / RTT",
@@ -437,6 +473,8 @@ ROWS = [
         lambda v: v("5%", "elections"), at_most=0),
     *thin_link("thin", "switch", "10 Mbit/s, short queue"),
     *thin_link("thin-sender", "sender", "The same, queue on the sender"),
+    Row("thin-small", "2 Mbit/s, 200-byte values: goodput / link",
+        lambda v: v("200 B", "per_s") / (THINNEST_BYTES_PER_S / SMALL_VALUE_BYTES), at_least=0.64),
     Row("tcp", "Share of the link left to a TCP flow",
         lambda v: v("TCP", "bytes_per_s") / THIN_BYTES_PER_S, at_least=0.35),
     Row("hogs", "Throughput beside 8 CPU hogs / alone",

@@ -101,6 +101,14 @@ thin() { # switch|sender
 scenario_thin() { thin switch; }
 scenario_thin_sender() { thin sender; }
 
+scenario_thin_small() {
+	begin 24M
+	links 1000
+	switch_queue 2mbit $thin_queue "$follower" "$other"
+	measure "200 B" "$leader" -d 200 -s 200 -w 2000 -t 5000
+	end
+}
+
 scenario_tcp() {
 	local sink source
 	begin "$((32 + 4 * repetitions))M"

@@ -7,6 +7,7 @@
 # etcd cannot use a device, and gets tmpfs instead.
 on_storage() {
 	storage=$1
+	[ "$storage" != xfs ] || [ -e /sys/module/xfs ] || insmod /xfs.ko
 	if [ "$system" = etcd ]; then
 		etcd_stop
 		etcd_storage=${storage/device/tmpfs}
@@ -54,7 +55,32 @@ costs() {
 scenario_paced() {
 	on_storage device costs
 	on_storage ext4 costs
+	on_storage xfs costs
 }
+
+# Prints how often the servers' threads have slept, and the output of work_so_far.
+idle_counts() {
+	echo "$({ cat /proc/[0-9]*/task/*/status 2>/dev/null || true; } |
+		awk '$1 == "Name:" { ours = $2 ~ /^(paxos|etcd)/ } ours && /^voluntary/ { n += $2 }
+			END { print n + 0 }')" "$(work_so_far)"
+}
+
+# The first two readings show what a reading costs.
+idle_cost() {
+	local seconds=10
+	{ idle_counts; idle_counts; sleep $seconds; idle_counts; } >/tmp/work
+	awk -v count=$((3 * seconds)) '{ for (i = 1; i <= 3; i++) sum[i] += (NR == 2 ? -2 : 1) * $i / count }
+		END { printf "{\"wakes\":%.1f,\"each_us\":%.0f,\"packets\":%.1f}\n", sum[1], sum[2], sum[3] }' \
+		/tmp/work | record idle
+}
+
+idle_costs() {
+	generate "$leader" -n 1 >/dev/null
+	sleep 5
+	repeat idle_cost
+}
+
+scenario_idle() { on_storage device idle_costs; }
 
 leader_writes() { awk '{ print $5 }' "/sys/block/nullb$((leader - 1))/stat"; }
 
@@ -67,17 +93,66 @@ latency() {
 		record "$storage, disk"
 }
 
-latencies() { # null_blk's options...
+file_disks() { # null_blk's options...
 	etcd_stop
 	slow_disks 2000 "$@"
-	[ -e /sys/module/xfs ] || insmod /xfs.ko
+}
+
+latencies() {
 	[ "$system" = etcd ] || on_storage device latency
 	on_storage ext4 latency
 	on_storage xfs latency
 }
 
-scenario_files() { latencies; }
-scenario_files_cache() { latencies cache_size=16; }
+# A loop device has a write cache, and lacks FUA.
+latencies_without_fua() {
+	local i
+	modprobe loop
+	for i in 0 1 2; do
+		[ -e /dev/loop10$i ] || mknod /dev/loop10$i b 7 10$i
+		losetup /dev/loop10$i /dev/nullb$i
+	done
+	disks=/dev/loop10
+	latencies
+	for i in 0 1 2; do losetup -d /dev/loop10$i; done
+	sleep 0.5
+}
+
+scenario_files() { file_disks; latencies; }
+scenario_files_cache() { file_disks cache_size=16; latencies; }
+scenario_files_flush() { file_disks cache_size=16; latencies_without_fua; }
+scenario_files_dirty() { file_disks; latencies_without_fua; }
+
+timed() { # case, command...
+	local began=${EPOCHREALTIME/./}
+	"${@:2}" >/dev/null
+	echo "{\"ms\":$(((${EPOCHREALTIME/./} - began) / 1000))}" | record "$1"
+}
+
+# The newest slots are in memory, and are not read.
+read_own_slots() {
+	local first
+	first=$(($(chosen "$leader") + 1))
+	generate "$leader" -d 256 -s 1024 -n 5000 >/dev/null
+	timed "first read" px "$leader" learn kv --from $first --count 4000 --raw
+	timed "second read" px "$leader" learn kv --from $first --count 4000 --raw
+}
+
+read_and_restart() {
+	repeat read_own_slots
+	repeat restart_follower
+}
+
+restart_follower() {
+	paxos_down "$follower"
+	timed restart paxos_up "$follower"
+}
+
+scenario_files_read() {
+	security=--insecure
+	file_disks
+	on_storage ext4 read_and_restart
+}
 
 restart_all() {
 	local i began
