@@ -237,16 +237,21 @@ int backing_check_blank(const struct backing *file)
 
 /*
  * Without copy-on-write, Btrfs has no checksums, and cannot tell which disk of a mirror is stale.
- * A new file may inherit that from its directory.  Only an empty one can change.
+ * A new file may inherit that from its directory.  Only an empty one can change.  If a mount
+ * option set the flag, clearing it would only hide that the file has no checksums.
  */
-static void enable_checksums(int fd)
+static void enable_checksums(const struct backing *file)
 {
-	int flags = 0;
+	int flags = 0, directory = open(file->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-	if (ioctl(fd, FS_IOC_GETFLAGS, &flags))
+	if (directory < 0)
 		return;
-	flags &= ~FS_NOCOW_FL;
-	ioctl(fd, FS_IOC_SETFLAGS, &flags);
+	if (!ioctl(directory, FS_IOC_GETFLAGS, &flags) && flags & FS_NOCOW_FL &&
+	    !ioctl(file->fd, FS_IOC_GETFLAGS, &flags)) {
+		flags &= ~FS_NOCOW_FL;
+		ioctl(file->fd, FS_IOC_SETFLAGS, &flags);
+	}
+	close(directory);
 }
 
 /* A fallocate() that fails may first fill the file system, which would harm other programs. */
@@ -275,7 +280,7 @@ int backing_allocate(struct backing *file, uint64_t ring_size)
 	/* The loop device must end where the file does. */
 	file->size = (file->size + PAXOS_BLOCK_SIZE - 1) & ~(uint64_t)(PAXOS_BLOCK_SIZE - 1);
 	if (!file->old_size)
-		enable_checksums(file->fd);
+		enable_checksums(file);
 	if (!has_space(file))
 		error = ENOSPC;
 	else if (fallocate(file->fd, 0, 0, file->size) &&

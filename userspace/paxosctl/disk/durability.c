@@ -30,7 +30,7 @@ static const char no_flush[] =
 static const char copy_on_write[] =
 	"is copy-on-write, so the node stops if the file system fills up";
 static const char no_checksums[] =
-	"is mounted without checksums, so a mirror can return stale data and lose acknowledged values";
+	"is mounted without checksums, so a mirror can return stale data and lose acknowledged values; a file that is created under this option never gets them";
 static const char hidden[] = "does not show whether its upper layer is durable";
 
 static const struct {
@@ -159,7 +159,7 @@ void durability_warn(const char *path, int fd)
 	if (find_mount_of(fd, &mount))
 		risk = mount_risk(&mount, 0);
 	if (risk == copy_on_write && lacks_checksums(fd)) {
-		warning("%s has no checksums (chattr +C), so a mirror can return stale data and lose acknowledged values; once the module is newer than 0.5.0, move it to a new file with 'paxosctl resize GROUP FILE', but replace the node instead if a disk of the mirror has ever been absent",
+		warning("%s has no checksums (chattr +C), so a mirror can return stale data and lose acknowledged values; once the module is newer than 0.5.0, move it to a new file with 'paxosctl resize GROUP NEW_FILE', but replace the node instead if a disk of the mirror has ever been absent",
 			path);
 	} else if (risk) {
 		warning("%s is on a file system (%s) that %s" USE_OTHER, path, mount.type, risk);
