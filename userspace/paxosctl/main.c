@@ -5,8 +5,10 @@
  * Here is the table of commands and how a command line finds its entry.  A
  * command has one or two words; two are preferred where both would match.
  */
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "commands.h"
 #include "cli/output.h"
@@ -305,10 +307,21 @@ int command_line(int argc, char **argv, bool in_batch)
 	return args.command->changes ? output_flush_done(code) : code;
 }
 
+/* Keep a socket or a journal from taking the place of a closed standard stream. */
+static void reserve_closed_streams(void)
+{
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		if (fcntl(fd, F_GETFD) < 0 &&
+		    open("/dev/null", (fd == STDIN_FILENO ? O_WRONLY : O_RDONLY) | O_CLOEXEC) < 0)
+			return;
+}
+
 int main(int argc, char **argv)
 {
-	int code = output_flush(command_line(argc, argv, false));
+	int code;
 
+	reserve_closed_streams();
+	code = output_flush(command_line(argc, argv, false));
 	ipc_close();
 	return code;
 }

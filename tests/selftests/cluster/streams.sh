@@ -106,6 +106,31 @@ idle_producer() {
 	wait $! && is_input 1 idle
 }
 
+# The process ends with the signal, after it has reported the prefix.
+interrupted() {
+	local status=0
+	rm -f /tmp/pipe && mkfifo /tmp/pipe && exec 7<>/tmp/pipe || return
+	spawn 2 -b propose kv --lines </tmp/pipe >/tmp/slots 2>/tmp/error 7>&-
+	printf 'signal %s\n' 1 2 >&7
+	comes_true 5 is 2 grep -c . /tmp/slots
+	kill -TERM $!
+	wait $! || status=$?
+	is 143 echo $status && grep 'the first 2 lines are chosen, and no others' /tmp/error
+}
+
+closed_output() {
+	input closed 3000 && stream_to_head 2>/tmp/error
+	grep 'Broken pipe; the first [0-9]* lines are chosen' /tmp/error
+}
+
+stream_to_head() { px 2 propose kv --lines </tmp/input | head -n 1; }
+
+shorter_input() {
+	lines_of short 30 | px 1 propose kv --lines --client 11 >/dev/null &&
+		lines_of short 25 | refuses 0 "shorter than the 30 lines" px 1 propose kv --lines --client 11 &&
+		lines_of short 10 | refuses 2 "shorter or differs" px 1 propose kv --lines --client 11
+}
+
 null_separated() {
 	printf '\xff\xfeone\r\n\0\n\0two' | px 1 propose kv -z >/dev/null &&
 		px 1 learn kv --tail 3 -z --raw | cmp - <(printf '\xff\xfeone\r\n\0\n\0two\0')
@@ -155,6 +180,11 @@ ok "an evicted client is refused" evicted_is_refused
 ok "a stopped node gives status 3, and leaves a prefix" stopped_node
 ok "no line is chosen after a withdrawn one" no_gap_after_withdrawal
 ok "an idle producer prints its slots, and survives a restart" idle_producer
+ok "a signal reports the prefix" interrupted
+ok "so does a closed output pipe" closed_output
+ok "a closed standard input is an error" \
+	refuses 2 "cannot read the input" eval 'px 1 -t 3 propose kv --lines <&-'
+ok "a shorter input with the same client id is reported" shorter_input
 ok "-z keeps every other byte" null_separated
 ok "netlink: a stream has no gap" raw_stream
 ok "netlink: a client's values have no gap, and old ones are known to be chosen" raw_client

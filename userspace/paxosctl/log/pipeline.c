@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "../cli/output.h"
+#include "interrupt.h"
 #include "outcome.h"
 #include "pipeline.h"
 
@@ -274,6 +275,8 @@ int pipeline_run(struct pipeline *pipeline)
 		if (pipeline->stop && pipeline->head == pipeline->tail)
 			return 0;
 		fflush(stdout);
+		if (interrupt_signal())
+			return -EINTR;
 		error = wait_for_something(pipeline, wait && !pipeline->stop);
 		if (!error)
 			error = hear(pipeline);

@@ -60,7 +60,7 @@ struct pipeline {
 
 /* Explains in @pipeline->refusal why the input's last value, of @length bytes, is refused. */
 void pipeline_describe_length(struct pipeline *pipeline, uint64_t length);
-/* 0 or a negative errno of the connection itself. */
+/* 0 or a negative errno of the connection itself; -EINTR after interrupt_signal(). */
 int pipeline_run(struct pipeline *pipeline);
 
 #endif

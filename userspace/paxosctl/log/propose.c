@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "../commands.h"
+#include "interrupt.h"
 #include "outcome.h"
 #include "../cli/output.h"
 #include "pipeline.h"
@@ -158,13 +159,15 @@ static int fail_input(const struct propose *propose, int code, const char *text)
 		    noun, rest);
 }
 
-/* The connection to the module has failed, so the values in flight get no answer. */
+/* After a signal, or a failure of the connection to the module, the values in flight get no answer. */
 static int report_broken(struct propose *propose, int error)
 {
 	const struct pipeline *pipeline = &propose->pipeline;
 
 	if (pipeline->head < pipeline->tail)
 		propose->possible = propose->input.number;
+	if (interrupt_signal())
+		return fail_input(propose, EXIT_REFUSED, strsignal(interrupt_signal()));
 	return fail_input(propose, ipc_exit_status(error), ipc_error_text(pipeline->ipc, error));
 }
 
@@ -180,7 +183,7 @@ static int report(struct propose *propose)
 			    propose->input.wrong);
 	if (propose->input.error == ENODATA)
 		return fail_input(propose, EXIT_REFUSED,
-				  "the last line has no ending and may be incomplete, so it was not proposed");
+				  "the last line has no ending and may be incomplete, so it was not proposed; end the input with a newline");
 	if (propose->input.error) {
 		snprintf(text, sizeof(text), "cannot read the input: %s",
 			 strerror(propose->input.error));
@@ -218,11 +221,16 @@ static int propose_input(struct propose *propose)
 	progress_start(&propose->progress, "proposing", propose->input.total);
 	if (!propose->input.lines || (propose->rows && isatty(STDOUT_FILENO)))
 		propose->progress.active = false;
+	if (propose->many)
+		interrupt_catch();
 	error = pipeline_run(&propose->pipeline);
 	progress_end(&propose->progress);
 	if (error)
-		return report_broken(propose, error);
-	return stream_end(&propose->stream, &propose->pipeline) ?: report(propose);
+		code = report_broken(propose, error);
+	else
+		code = stream_end(&propose->stream, &propose->pipeline) ?: report(propose);
+	interrupt_finish();
+	return code;
 }
 
 static int open_input(struct propose *propose, const struct args *args, const char *path,
@@ -235,7 +243,7 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 	if (!path && !lines && args->count == 1)
 		return args_fail(args, "a value is missing");
 	if (args->count > 1 && (path || lines))
-		return args_fail(args, "value arguments cannot be combined with --file or --lines");
+		return args_fail(args, "value arguments cannot be combined with --file or --lines; name a file with --file");
 	if (!path && args->count > 1 && !(args->count == 2 && standard)) {
 		input_words(&propose->input, args->word + 1, args->count - 1);
 		propose->many = args->count > 2;
@@ -264,7 +272,7 @@ static int check_client(const struct args *args, const struct propose *propose)
 	if (propose->input.lines)
 		return args_fail(args, "--seq applies to a single value: with --lines, give only --client");
 	if (!propose->pipeline.client != !propose->pipeline.sequence)
-		return args_fail(args, "--client and --seq must be used together");
+		return args_fail(args, "--client and --seq must be used together; with --lines, give only --client");
 	if (propose->pipeline.client && propose->many)
 		return args_fail(args, "--client and --seq apply to a single value");
 	return EXIT_DONE;

@@ -21,7 +21,7 @@
 
 #define LOG_FORMAT_ORDER 5
 
-#define USE_NEW_ID "repeat the original input, or use a new client id for this one"
+#define USE_NEW_ID "repeat the original input, or use a new client id, which proposes every line again"
 
 /* Could the log support order, although this node has not learned that yet? */
 static bool may_support_order(const struct ipc_status *status)
@@ -102,7 +102,7 @@ static int fail_unmatched(const struct stream *stream, const struct pipeline *pi
 	if (stream->old.error == EALREADY)
 		return fail(EXIT_REFUSED,
 			    "nothing was proposed: client %" PRIu64 " has already proposed %" PRIu64
-			    " lines, and the input does not match them: " USE_NEW_ID,
+			    " lines, and the input is shorter or differs: " USE_NEW_ID,
 			    pipeline->client, stream->old.newest);
 	return fail(outcome_status(stream->old.error),
 		    "client %" PRIu64 " was evicted, or has proposed other input: outcome unknown; find its last line with paxosctl learn, and propose the rest with a new client id",
@@ -164,5 +164,8 @@ int stream_end(struct stream *stream, struct pipeline *pipeline)
 	if (stream->old.error)
 		return fail_unmatched(stream, pipeline);
 	end_search(stream, pipeline);
+	if (stream->old.newest > stream->skipped)
+		warning("the input is shorter than the %" PRIu64 " lines that this client has proposed",
+			stream->old.newest);
 	return EXIT_DONE;
 }
