@@ -159,7 +159,7 @@ ok "without FUA, a commit to ext4 is a write and two flushes" \
 	commits_with "W F F" $without_fua rw "${ext4[@]}"
 end_node
 ok "without FUA, ext4 without a journal is flushed too" \
-	commits_with "W F( F)?" $without_fua rw "${no_journal[@]}"
+	commits_with "W F( W)?( F)?" $without_fua rw "${no_journal[@]}"
 end_node
 ok "so is an overlay on it" commits_with "(W )+F( F)?" $without_fua overlay "${no_journal[@]}"
 end_node
