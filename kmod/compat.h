@@ -70,8 +70,8 @@ static inline void paxos_bio_init(struct bio *bio, struct block_device *bdev, st
 #endif
 
 /*
- * Does XFS's fdatasync always flush the disk's cache, and report a failure of that flush?  No header
- * shows this, so this is the oldest version whose source was checked (disk/README.md).
+ * Does XFS's fdatasync always flush the disk's cache, and report a failure of that flush?  No
+ * header shows this, so this is the oldest version whose source was checked (disk/README.md).
  */
 #define PAXOS_XFS_ALWAYS_FLUSHES	(LINUX_VERSION_CODE >= KERNEL_VERSION(6, 1, 0))
 

@@ -293,7 +293,7 @@ static void record_failure(struct paxos_journal *journal, int err)
 	if (err == -ENOSPC && journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX)
 		what = "the journal is full";
 	else if (err == -ENOSPC)
-		what = "the storage is out of space but the journal is not (thin provisioning, or a full file system?)";
+		what = "the storage is out of space (thin provisioning, or a full file system?)";
 	else if (err == -ESTALE)
 		what = "the node was started from this device while this host slept";
 	else if (err == -EMEDIUMTYPE)

@@ -12,7 +12,7 @@ with_fua=/dev/nullb0
 without_fua=/dev/loop7
 
 run_node() {
-	paxosctl group add kv --device "${1:-$file}" --listen 127.0.0.1:7400 --key-file "$key_file" &&
+	paxosctl group add kv --device $file --listen 127.0.0.1:7400 --key-file "$key_file" &&
 		paxosctl wait kv ready
 }
 

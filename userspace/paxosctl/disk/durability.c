@@ -30,7 +30,8 @@ static const char no_flush[] =
 static const char copy_on_write[] =
 	"is copy-on-write, so the node stops if the file system fills up";
 static const char no_checksums[] =
-	"is mounted without checksums, so a mirror can return stale data and lose acknowledged values; a file that is created under this option never gets them";
+	"is mounted without checksums, so a mirror can return stale data and lose values; "
+	"a file that is created under this option never gets them";
 static const char hidden[] = "does not show whether its upper layer is durable";
 
 static const struct {

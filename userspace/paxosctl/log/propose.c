@@ -159,7 +159,7 @@ static int fail_input(const struct propose *propose, int code, const char *text)
 		    noun, rest);
 }
 
-/* After a signal, or a failure of the connection to the module, the values in flight get no answer. */
+/* After a signal or a failure of the connection, the values in flight get no answer. */
 static int report_broken(struct propose *propose, int error)
 {
 	const struct pipeline *pipeline = &propose->pipeline;
