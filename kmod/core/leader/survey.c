@@ -32,8 +32,6 @@
 #define LOSS_RTTS	16u	/* plus this many round trips */
 #define SILENT_US	0xffffffu	/* round-trip time of a round without a reply */
 #define PAUSE_MIN_US	250000u	/* between rounds; limits the trains to 40 kB/s for each peer */
-#define LINK_SHARE	64u	/* a link with a result carries trains for 1/64 of its time, */
-#define SHARE_MAX_US	6000000u	/* unless the rounds would then be further apart */
 #define BACKOFF_MAX	2u	/* doublings of the time between rounds */
 #define SIGNS_MIN	2u	/* consecutive periods with signs of trouble */
 
@@ -269,23 +267,18 @@ static bool round_is_over(const struct paxos_replica *r, const struct paxos_surv
 
 /*
  * The trains have no congestion control, so they must be rare with any election timeout.  Those for
- * all peers together take at most half of a thin link's time, and 1/LINK_SHARE once there is a
- * result.  While the leader seems unfit, all results must be equally recent, or a change that
- * affects every link could move it.
+ * all peers together take at most half of a thin link's time.  While the leader seems unfit, all
+ * results must be equally recent, or a change that affects every link could move it.
  */
 static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_survey *link)
 {
 	u64 peers = port_max(paxos_count(r->voters) - 1, 2u);
 	u64 pause_us = port_max(period_us(r), 2 * peers * link->spread_us);
-	u64 share_us = LINK_SHARE * peers * link->spread_us;
 	int leader = paxos_leader(r);
 
 	pause_us = port_max(pause_us, (u64)PAUSE_MIN_US);
-	if (leader < 0 || !paxos_latency_outpaced(r, leader)) {
+	if (leader < 0 || !paxos_latency_outpaced(r, leader))
 		pause_us <<= link->steady / ROUNDS_MIN;
-		if (link->rounds >= ROUNDS_MIN)
-			pause_us = port_max(pause_us, port_min(share_us, (u64)SHARE_MAX_US));
-	}
 	return !link->rounds || r->now_us - link->round.sent_us >= pause_us;
 }
 
