@@ -163,6 +163,7 @@ struct paxos_survey_round {
 	u64 replied_us;			/* time until the latest reply */
 	u8 first_index, last_index;	/* the outermost datagrams that were answered, */
 	u64 first_us, last_us;		/* and their arrival on the peer's clock */
+	u64 gap_us;			/* the longest time between two consecutive arrivals */
 };
 
 /* The survey of the link from this node to one peer. */

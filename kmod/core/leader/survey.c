@@ -32,6 +32,8 @@
 #define LOSS_RTTS	16u	/* plus this many round trips */
 #define SILENT_US	0xffffffu	/* round-trip time of a round without a reply */
 #define PAUSE_MIN_US	250000u	/* between rounds; limits the trains to 40 kB/s for each peer */
+#define LINK_SHARE	64u	/* a link that is rated thin carries trains for 1/64 of its time, */
+#define SHARE_MAX_US	6000000u	/* unless the rounds would then be further apart */
 #define BACKOFF_MAX	2u	/* doublings of the time between rounds */
 #define SIGNS_MIN	2u	/* consecutive periods with signs of trouble */
 
@@ -225,17 +227,22 @@ static bool differs(u32 a_us, u32 b_us)
 
 /*
  * The spread that a complete train would have had.  A thin link's queue may drop most of a train,
- * which must not make the link seem fast.  With fewer than two replies, the estimate stays.
+ * which must not make the link seem fast.  With fewer than two replies, the estimate stays.  The
+ * longest gap is left out: a thin link delays each datagram, but a busy host pauses only once.
  */
 static u32 train_spread_us(const struct paxos_link_survey *link)
 {
 	const struct paxos_survey_round *round = &link->round;
 	u64 spread_us = round->last_us - port_min(round->first_us, round->last_us);
+	u32 gaps = round->last_index - round->first_index;
 
-	if (round->last_index == round->first_index)
+	if (!gaps)
 		return link->spread_us;
-	return (u32)port_min(spread_us, (u64)SILENT_US / TRAIN) * (TRAIN - 1) /
-	       (round->last_index - round->first_index);
+	if (gaps > 1 && round->gap_us) {
+		spread_us -= port_min(round->gap_us, spread_us);
+		gaps--;
+	}
+	return (u32)port_min(spread_us, (u64)SILENT_US / TRAIN) * (TRAIN - 1) / gaps;
 }
 
 static void end_round(const struct paxos_replica *r, struct paxos_link_survey *link)
@@ -267,18 +274,23 @@ static bool round_is_over(const struct paxos_replica *r, const struct paxos_surv
 
 /*
  * The trains have no congestion control, so they must be rare with any election timeout.  Those for
- * all peers together take at most half of a thin link's time.  While the leader seems unfit, all
- * results must be equally recent, or a change that affects every link could move it.
+ * all peers together take at most half of a thin link's time, and 1/LINK_SHARE once it is rated
+ * thin.  While the leader seems unfit, all results must be equally recent, or a change that affects
+ * every link could move it.
  */
 static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_survey *link)
 {
 	u64 peers = port_max(paxos_count(r->voters) - 1, 2u);
 	u64 pause_us = port_max(period_us(r), 2 * peers * link->spread_us);
+	u64 share_us = LINK_SHARE * peers * link->spread_us;
 	int leader = paxos_leader(r);
 
 	pause_us = port_max(pause_us, (u64)PAUSE_MIN_US);
-	if (leader < 0 || !paxos_latency_outpaced(r, leader))
+	if (leader < 0 || !paxos_latency_outpaced(r, leader)) {
 		pause_us <<= link->steady / ROUNDS_MIN;
+		if (link->result.fault == PAXOS_LINK_BANDWIDTH)
+			pause_us = port_max(pause_us, port_min(share_us, (u64)SHARE_MAX_US));
+	}
 	return !link->rounds || r->now_us - link->round.sent_us >= pause_us;
 }
 
@@ -350,6 +362,8 @@ void paxos_on_survey_ack(struct paxos_replica *r, const struct paxos_message *m,
 		round->first_index = m->index;
 		round->first_us = m->echo;
 	}
+	if (round->replies && m->index == round->last_index + 1u && m->echo > round->last_us)
+		round->gap_us = port_max(round->gap_us, m->echo - round->last_us);
 	if (m->index >= round->last_index) {
 		round->last_index = m->index;
 		round->last_us = m->echo;

@@ -79,6 +79,49 @@ static void a_restart_and_a_pause_are_not_a_fault(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, run_round(lab, TRAIN, 0), 0);
 }
 
+/*
+ * Complete a round whose datagrams arrive @gap_us apart, with a pause of @pause_us in the middle.
+ * Returns the time that it took.
+ */
+static u64 run_spread_round(struct lab *lab, u32 gap_us, u32 pause_us)
+{
+	struct paxos_message ack = { .type = PAXOS_SURVEY_ACK };
+	struct paxos_link_survey *link = link_to_c(lab);
+	u64 began_us = lab->now_us;
+	u32 i;
+
+	for (i = 0; i < 200 && !link->round.number; i++)
+		tick(lab);
+	ack.number = link->round.number;
+	for (ack.index = 0; ack.index < TRAIN; ack.index++) {
+		ack.echo = lab->now_us + ack.index * gap_us + (ack.index > 3) * pause_us;
+		lab_say(lab, C, A, &ack, NULL, 0);
+	}
+	tick(lab);
+	return lab->now_us - began_us;
+}
+
+static void a_thin_link_is_surveyed_rarely(struct kunit *test)
+{
+	struct lab *lab = surveying(test);
+	int i;
+
+	for (i = 0; i < 4; i++)
+		KUNIT_EXPECT_LT(test, run_spread_round(lab, 5000, 0), 2000000ull);
+	KUNIT_EXPECT_EQ(test, (int)link_to_c(lab)->result.fault, PAXOS_LINK_BANDWIDTH);
+	KUNIT_EXPECT_GT(test, run_spread_round(lab, 5000, 0), 4000000ull);
+}
+
+static void a_busy_peer_is_not_a_thin_link(struct kunit *test)
+{
+	struct lab *lab = surveying(test);
+	int i;
+
+	for (i = 0; i < PAXOS_SURVEY_ROUNDS; i++)
+		run_spread_round(lab, 10, 50000);
+	KUNIT_EXPECT_EQ(test, (int)link_to_c(lab)->result.fault, 0);
+}
+
 static void a_started_node_sends_no_train_before_the_peer_has_its_session(struct kunit *test)
 {
 	struct lab *lab = surveying(test);
@@ -100,6 +143,8 @@ static void a_started_node_sends_no_train_before_the_peer_has_its_session(struct
 static struct kunit_case cases[] = {
 	KUNIT_CASE(steady_loss_is_a_fault),
 	KUNIT_CASE(a_restart_and_a_pause_are_not_a_fault),
+	KUNIT_CASE(a_thin_link_is_surveyed_rarely),
+	KUNIT_CASE(a_busy_peer_is_not_a_thin_link),
 	KUNIT_CASE(a_started_node_sends_no_train_before_the_peer_has_its_session),
 	{}
 };
