@@ -277,6 +277,10 @@ static bool run_once(struct paxos_group *group)
 			paxos_dispatch_refuse(group);
 	}
 	paxos_publish(group);
+	if (group->viewed && group->phase == PAXOS_PHASE_RUNNING) {
+		paxos_handover_poll(group);
+		paxos_disktest_poll(group);
+	}
 	paxos_peers_poll(group);
 	paxos_failover_poll(group);
 	paxos_reports_poll(group);

@@ -83,13 +83,8 @@ void paxos_publish(struct paxos_group *group)
 		publish_all(group, published);
 	published->published_us = group->now_us;
 	spin_unlock(&published->lock);
-	if (group->viewed) {
+	if (group->viewed)
 		paxos_events_poll(group);
-		if (group->phase == PAXOS_PHASE_RUNNING) {
-			paxos_handover_poll(group);
-			paxos_disktest_poll(group);
-		}
-	}
 	if (wake_learners)
 		paxos_learners_wake(group);
 	/* Anyone may subscribe, and could thereby slow down the owner of an exclusive group. */
