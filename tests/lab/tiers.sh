@@ -90,10 +90,31 @@ resume() {
 	done
 }
 
+# check_plans LOG: report a failed test for each TAP plan that is not met.  A log may hold the
+# output of several programs, each with its plan before its tests, after them, or not at all.
+check_plans() {
+	LC_ALL=C awk '
+		function settle() {
+			if (owed)
+				print "not ok - the plan of " plan " tests was not met"
+		}
+		/^(not )?ok( |$)/ {
+			if (owed) owed--; else ran++
+			number = $(2 + ($1 == "not")) + 0
+		}
+		/^1\.\.[0-9]+/ {
+			settle()
+			plan = substr($1, 4) + 0
+			owed = ran >= plan && (!number || number == plan) ? 0 : plan
+			ran = 0
+		}
+		END { settle() }' "$1"
+}
+
 # run_tier NAME: run the tier, and record its log and its counts.  A tier that exits with an
 # error without reporting a failed test, or reports no test at all, counts as one failure.
 run_tier() {
-	local name=$1 log=$results/$1/log began=$SECONDS status passed failed skipped cpu
+	local name=$1 log=$results/$1/log began=$SECONDS status passed failed skipped cpu unmet
 	[ -z "${verbose-}" ] || echo "== $name: started"
 	(
 		export PAXOS_LAB_COSTS=${COSTS:+$COSTS/$name}
@@ -104,6 +125,8 @@ run_tier() {
 	) 2>&1 | tee "$log" |
 		if [ -n "${verbose-}" ]; then sed -u "s/^/[$name] /"; else cat >/dev/null; fi
 	status=${PIPESTATUS[0]}
+	unmet=$(check_plans "$log")
+	[ -z "$unmet" ] || echo "$unmet" >>"$log"
 	cpu=$(tr ms '  ' <"$log.times" | awk '{ s += 60 * ($1 + $3) + $2 + $4 } END { printf "%.0f", s }')
 	skipped=$(grep -acE '^ *ok\b.*# *(SKIP|skip)\b' "$log")
 	passed=$(($(grep -acE '^ *ok\b' "$log") - skipped))
