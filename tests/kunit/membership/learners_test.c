@@ -210,7 +210,11 @@ static void a_learner_that_reaches_no_follower_uses_the_leader(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, holders(lab, "x") & holders(lab, "y"), ALL);
 }
 
-/* D falls further and further behind B, but it keeps making progress, so nothing is overdue. */
+/*
+ * D falls further and further behind B, but it keeps making progress, so nothing is overdue.  Its
+ * lag counts once it exceeds the slots of one timeout and a window, which takes up to 3 timeouts.
+ * Two measurements, 5 timeouts apart, must then show that it grows: 13 timeouts in all.
+ */
 static void a_source_that_is_too_slow_is_replaced(struct kunit *test)
 {
 	struct lab *lab = group(test, 3);
