@@ -11,7 +11,7 @@ with Multi-Paxos. Acknowledged values survive crashes, power failures and
 network partitions, and the log stays available while a majority is up.}
 
 Name:           paxos
-Version:        0.5.0
+Version:        0.6.0
 Release:        1%{?dist}
 Summary:        Replicated log in the Linux kernel
 License:        GPL-2.0-only AND GPL-2.0-only WITH Linux-syscall-note AND LGPL-2.1-only
