@@ -43,7 +43,8 @@ add_tier none procedure-cuts 630 "The commands of the tier procedures finish the
 add_tier packages debian 900 "The packages build on Debian 12. They install, build through DKMS,
 	run and purge cleanly on Debian 12 and 13."
 add_tier packages updates 3000 "Under load, three hosts are upgraded from the Debian packages of
-	0.4.0. A library update follows, and a kernel update with DKMS and a reboot."
+	0.5.0, rolled back, upgraded again and finalized. A library update follows,
+	and a kernel update with DKMS and a reboot."
 add_tier packages rpm 150 "rpmbuild and rpmlint accept the spec, and the RPMs install, are replaced
 	and are removed."
 add_tier packages newcomer 2300 "In a fresh Debian 13, make demo and make check pass in a clone. They
