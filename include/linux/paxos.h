@@ -25,7 +25,7 @@ struct paxos_group;
 /*
  * A flag in a client's sequence number.  The value is then delivered only after that of the
  * previous number, so the client's values are in the log in order and without a gap.  Set it in
- * each of them, and submit them in order.
+ * each of them, number them 1, 2, 3 and so on, and submit them in that order.
  */
 #define PAXOS_ORDERED	BIT_ULL(63)
 
@@ -33,7 +33,7 @@ struct paxos_group;
  * struct paxos_proposal - a value to propose
  * @value: the bytes to propose; copied before paxos_propose_async() returns
  * @length: 1..PAXOS_VALUE_MAX
- * @timeout: in jiffies; 0 means the default of ten seconds
+ * @timeout: in jiffies, limited to PAXOS_TIMEOUT_MAX_MS; 0 means the default of ten seconds
  * @client: 0; or a client id, so that retries of @sequence through any node are
  *	deduplicated, within the limits described at PAXOS_PROPOSAL_A_CLIENT
  * @sequence: the client's sequence number, starting at 1, optionally with PAXOS_ORDERED; must be 0
@@ -148,8 +148,9 @@ struct paxos_log_identity {
  * @name: shown to administrators when `group del` is refused, for example "pd1 (paxos_disk)"
  * @storage: this user writes back memory through the group
  * @exclusive: only this user proposes and trims.  The group must have been added with
- *	PAXOS_A_EXCLUSIVE, so that neither was ever possible over netlink.  A group accepts one
- *	exclusive pin at a time.  Other kernel callers must respect it; they are not checked
+ *	PAXOS_KERNEL_EXCLUSIVE or PAXOS_A_EXCLUSIVE, so that neither was ever possible over netlink.
+ *	A group accepts one exclusive pin at a time.  Other kernel callers must respect it; they are
+ *	not checked
  *
  * A reference keeps only the group's memory.  A pin also keeps the group from being deleted.
  *

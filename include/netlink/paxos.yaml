@@ -281,8 +281,9 @@ definitions:
       -
         name: noop
         doc: >-
-          a no-op: a gap that a leader filled, or a duplicate of a value that
-          was already delivered
+          a no-op, such as a gap that a leader filled, a duplicate of a value
+          that was already delivered, or an ordered value that was chosen before
+          its predecessor
       -
         name: value
         doc: a value
@@ -547,7 +548,7 @@ definitions:
           three quarters of this node's journal space for new values are used,
           so the log should be trimmed. The event repeats only after usage has
           fallen below half. With automatic trimming, it is sent only if a
-          CLAIM or an unsaved state prevents the trim
+          CLAIM, an unsaved state or KEEP_COPY prevents the trim
   -
     type: enum
     name: reason
@@ -656,7 +657,7 @@ definitions:
       -
         name: disk-hung
         doc: >-
-          a write has not completed in time
+          a write, or a test of the idle disk, has not completed in time
       -
         name: disk-reused
         doc: >-
@@ -964,9 +965,9 @@ attribute-sets:
         doc: >-
           Reserve the log for one kernel module, such as paxos_lock. PROPOSE,
           TRIM, SNAPSHOT_INSTALLED, channels and RETAIN are refused (EPERM), and
-          members of GID may use only STATUS and LEARN. LEARNED is not sent. The
-          group needs KEY or INSECURE even on loopback, and with a key it cannot
-          exchange datagrams with a member that lacks the flag
+          members of GID may use only STATUS, LEARN and DISK_TEST. LEARNED is
+          not sent. The group needs KEY or INSECURE even on loopback, and with a
+          key it cannot exchange datagrams with a member that lacks the flag
       -
         name: second-address
         type: binary
@@ -1062,7 +1063,8 @@ attribute-sets:
         doc: >-
           The sequence number, starting at 1; only with CLIENT or the request's
           STREAM. A client's proposal gets ESTALE if this is PAXOS_CLIENT_WINDOW
-          or more below the client's newest chosen sequence number
+          or more below the client's newest chosen sequence number, or if it is
+          above 2^62
       -
         name: ordered
         type: flag
@@ -2073,7 +2075,8 @@ attribute-sets:
         name: withdrawn
         type: u64
         doc: >-
-          Local proposals withdrawn because there was no quorum (EHOSTUNREACH)
+          Local proposals withdrawn because there was no quorum (EHOSTUNREACH),
+          or because they could not be ordered (ECANCELED, EOPNOTSUPP)
       -
         name: full
         type: u64
@@ -2083,7 +2086,8 @@ attribute-sets:
         type: u64
         doc: >-
           Local proposals with a superseded sequence number or an evicted client
-          (ESTALE)
+          (ESTALE), and ordered ones that were delivered earlier (EALREADY) or
+          lack their predecessor (ENOLINK)
       -
         name: barriers
         type: u64
@@ -2224,7 +2228,7 @@ operations:
         ENOSPC: there are too many groups, or the device is too small or has
         shrunk since it was formatted.
         EFBIG: the journal ring is too large.
-        EBADF: DEVICE_FD is not open.
+        EBADF: DEVICE_FD is not open, or BACKING_FD is not an open regular file.
         EACCES: DEVICE_FD is not open for reading and writing.
         EROFS: the device is read-only.
         ENOTBLK: DEVICE_FD is not a block device.
@@ -2484,7 +2488,7 @@ operations:
         regardless of priorities, until it loses the leadership or any node's
         PRIORITY changes. Takes TIMEOUT_MS. Queued.
         Reply: GROUP, RESULT. RESULT errors:
-        EINVAL: NODE is not a voter, or has NEVER_LEAD.
+        EINVAL: NODE is not a voter or has NEVER_LEAD, or the mode is BASIC.
         EAGAIN: NODE has not caught up.
         ETIMEDOUT: another node is the leader.
         EHOSTUNREACH: there is no leader.
@@ -2514,6 +2518,7 @@ operations:
         EKEYREJECTED: the node id was used before.
         EAGAIN: the node has not caught up.
         EPERM: the group would lose its working majority; FORCE overrides this.
+        EPROTONOSUPPORT: the node's module does not support the log format.
         EBUSY: another change is in progress.
         ESTALE: another change was chosen first.
         ETIMEDOUT: the outcome is unknown.
@@ -2712,7 +2717,8 @@ operations:
       doc: |
         Create or move the claim named CLAIM on this node's log of GROUP.
         Automatic trimming (RETAIN, or a TRIM with ALL on another node) then
-        keeps every slot after SLOT. Takes TIMEOUT_MS. Queued.
+        keeps every slot after SLOT. The trims of a kernel state machine ignore
+        claims. Takes TIMEOUT_MS. Queued.
         Reply, once the claim is durable: GROUP and a RESULT whose SLOT is the
         trim point. If that is above the requested SLOT, the slots between them
         were already trimmed. RESULT errors:

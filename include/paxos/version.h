@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-only */
 /*
  * The release version of the module, the tools and both packages.  This is its only definition; the
  * top-level Makefile reads the PAXOS_VERSION line.  Interfaces between hosts or programs have their
