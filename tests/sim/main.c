@@ -37,7 +37,7 @@ static int run_seeds(u64 first, u64 last, u64 failures_max)
 	if (application)
 		application->report();
 	tally_print(&tally);
-	return tally.failed ? 1 : 0;
+	return tally_passes(&tally) ? 0 : 1;
 }
 
 /* One run: all of its trace at once, or the last of it at the end. */
@@ -80,7 +80,8 @@ static const char help_text[] =
 	"  --faults N          inject at most N crashes, pauses and partitions\n"
 	"  --variant N         keep the settings, but make other random choices\n"
 	"\n"
-	"The exit status is 0 if all seeds pass, 1 if one fails, and 2 for a usage error.\n";
+	"The exit status is 0 if all seeds pass, 1 if one fails or too many are excused from\n"
+	"recovery, and 2 for a usage error.\n";
 
 static void list_parts(const char *title, bool can_enable)
 {

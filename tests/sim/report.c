@@ -6,6 +6,10 @@
 
 #include "sim.h"
 
+/* README.md has the measured shares.  The slack is for the variance of short campaigns. */
+#define EXCUSED_PERCENT	10u
+#define EXCUSED_SLACK	3u
+
 u64 fault_counts[FAULT_KINDS];
 
 #define NAME(kind, name)	[FAULT_##kind] = name,
@@ -25,6 +29,7 @@ void tally_add(struct tally *tally, u64 seed, const struct verdict *verdict)
 {
 	tally->seeds++;
 	tally->failed += !verdict->passed;
+	tally->excused += verdict->excused;
 	tally->deliveries += verdict->deliveries;
 	tally->steps += verdict->steps;
 	tally->slots += verdict->slots;
@@ -42,6 +47,7 @@ void tally_merge(struct tally *to, const struct tally *from)
 
 	to->seeds += from->seeds;
 	to->failed += from->failed;
+	to->excused += from->excused;
 	to->deliveries += from->deliveries;
 	to->steps += from->steps;
 	to->slots += from->slots;
@@ -53,6 +59,17 @@ void tally_merge(struct tally *to, const struct tally *from)
 	}
 	for (i = 0; i < FAULT_KINDS; i++)
 		to->faults[i] += from->faults[i];
+}
+
+static u64 excused_max(const struct tally *tally)
+{
+	return EXCUSED_SLACK + tally->seeds * EXCUSED_PERCENT / 100;
+}
+
+/* A campaign with many excused runs shows little about liveness, so it fails too. */
+bool tally_passes(const struct tally *tally)
+{
+	return !tally->failed && tally->excused <= excused_max(tally);
 }
 
 static void print_faults(const struct tally *tally)
@@ -77,6 +94,10 @@ void tally_print(const struct tally *tally)
 	       (unsigned long long)tally->steps, (unsigned long long)tally->slots,
 	       tally->simulated_us / 3.6e9, tally->deliveries / tally->cpu_seconds,
 	       tally->recovery, (unsigned long long)tally->slowest);
+	printf("%llu excused from recovery, %s the limit of %llu\n",
+	       (unsigned long long)tally->excused,
+	       tally->excused > excused_max(tally) ? "ABOVE" : "within",
+	       (unsigned long long)excused_max(tally));
 	printf("%llu passed, %llu failed\n",
 	       (unsigned long long)(tally->seeds - tally->failed),
 	       (unsigned long long)tally->failed);

@@ -145,6 +145,7 @@ struct config {
 	u64 think_us;			/* from a client's answer to its next proposal */
 	u32 impatient_ppm;		/* it retries though it may still be answered */
 	u32 muddle_ppm;			/* it leaves sequences out, or uses one for two values */
+	bool aged;			/* counters and clocks start just before they wrap */
 	bool streams;			/* there are producers of ordered values */
 	u64 barrier_us;			/* from one to the next, on average; 0: none */
 	u64 trim_us;
@@ -963,6 +964,7 @@ struct sim {
 
 struct verdict {
 	bool passed;
+	bool excused;			/* it passed without all of its liveness checks */
 	u64 deliveries, steps, simulated_us, slots;
 	double recovery;		/* from the end of the faults to the end, election timeouts */
 	char rule[200];
@@ -1022,7 +1024,7 @@ void upgrade_finish(struct sim *sim);
 
 /* Of many runs. */
 struct tally {
-	u64 seeds, failed, deliveries, steps, slots, simulated_us;
+	u64 seeds, failed, excused, deliveries, steps, slots, simulated_us;
 	double cpu_seconds;
 	double recovery;		/* the slowest */
 	u64 slowest;			/* its seed */
@@ -1032,6 +1034,7 @@ struct tally {
 double cpu_seconds(void);
 void tally_add(struct tally *tally, u64 seed, const struct verdict *verdict);
 void tally_merge(struct tally *to, const struct tally *from);
+bool tally_passes(const struct tally *tally);
 void tally_print(const struct tally *tally);
 void replay_line(const char *program, u64 seed, char *text, u32 size);
 void tell_failure(const char *program, u64 seed, const struct verdict *verdict);

@@ -71,7 +71,7 @@ static int watch(const struct tally *tallies, u32 jobs, time_t began)
 	}
 	all = sum(tallies, jobs);
 	tally_print(&all);
-	return failed ? 1 : 0;
+	return failed || !tally_passes(&all) ? 1 : 0;
 }
 
 /* Seeds from @first on, for @seconds, by @jobs processes. */

@@ -21,6 +21,13 @@ static u8 wrapped[PAXOS_LARGE_WINDOW] __attribute__((aligned(8)));
 static u8 scratch[PAXOS_LARGE_BATCH_MAX] __attribute__((aligned(8)));
 static u8 buffer[PAXOS_LARGE_BATCH_MAX] __attribute__((aligned(8)));
 
+/* Start the datagram counter and the message number just below 2^31 or 2^32. */
+static void age_counters(struct node *node)
+{
+	node->counter = (1ull << (31 + (node->nonce >> 1 & 1))) - (node->nonce >> 8) % 1500;
+	paxos_replica_paths(node->replica)->message = node->counter + (node->nonce >> 32) % 64;
+}
+
 static void init_replica(struct node *node)
 {
 	struct sim *sim = node->sim;
@@ -42,6 +49,8 @@ static void init_replica(struct node *node)
 	node->incarnation = settings.incarnation;
 	memset(node->replica, 0, paxos_replica_size());
 	paxos_replica_init(node->replica, &settings);
+	if (sim->config.aged)
+		age_counters(node);
 }
 
 static struct replaying *replaying_of(struct paxos_restore *restore)
@@ -198,6 +207,10 @@ static void reset(struct node *node)
 	memset(node->met, 0, sizeof(node->met));
 	node->run_at_us = ~0ull;
 	node->clock_offset_us = sim_scaled(node->sim, SECOND_US, 100000 * SECOND_US);
+	/* An aged clock reaches 2^32 ms within five seconds. */
+	if (node->sim->config.aged)
+		node->clock_offset_us = (1000ull << 32) - node->sim->now_us -
+					node->clock_offset_us % (5 * SECOND_US);
 	disk->laids = 0;
 	archive_forget(disk);
 	disk->used = 0;

@@ -282,6 +282,17 @@ static bool attempts_filled_journal(const struct node *node)
 	       drivers.of[node->index].told.error == -ENOSPC;
 }
 
+/* With leader changes, three attempts can fill one journal, which a bare majority cannot spare. */
+static bool attempts_cost_quorum(struct sim *sim)
+{
+	u32 with_space = 0, i;
+
+	for_each_node(i, healthy_members(sim))
+		with_space |= !sim->node[i]->low << i;
+	return users.attempts.count >= 3 && !sim_quorum(sim, with_space) &&
+	       port_popcount(healthy_members(sim) & ~with_space) == 1 && with_space;
+}
+
 /* Returns false if the group has legitimately lost its quorum, or its space. */
 static bool expect_progress(struct sim *sim, const char *check)
 {
@@ -295,7 +306,8 @@ static bool expect_progress(struct sim *sim, const char *check)
 		sim->blocked |= !sim_quorum(sim, healthy_members(sim)) &&
 				(users.small || !recover_possible(sim));
 	} while (node && sim->now_us < until_us && !sim->blocked);
-	sim->blocked |= node && (harm_unbearable(sim) || attempts_filled_journal(node));
+	sim->blocked |= node && (harm_unbearable(sim) || attempts_filled_journal(node) ||
+				 attempts_cost_quorum(sim));
 	trace_machines(sim);
 	if (node && !sim->blocked)
 		sim_fail(sim, "%s: n%u is stuck in phase %u with error %d", check, node->id,
