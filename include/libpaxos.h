@@ -39,11 +39,13 @@ struct paxos_position {
 struct paxos_options {
 	size_t size;		/* sizeof(struct paxos_options) */
 	const char *group;
-	const char *directory;	/* for snapshots; NULL: the log is never trimmed */
+	const char *directory;	/* for snapshots; NULL: this handle never trims the log */
 	void *user;		/* passed to the callbacks */
 
 	/*
-	 * Applies a value.  Every host sees the same values in the same order, each once.
+	 * Applies a value.  Every host sees the same values in the same order, each once,
+	 * except those that it gets in a snapshot.
+	 *
 	 * @request is the pointer given to paxos_submit() while that request is pending on this
 	 * handle, and otherwise NULL.  @value is not aligned, and is valid during the call.
 	 *
@@ -70,7 +72,8 @@ struct paxos_options {
 	 * Optional.  Stores a hash of the current state in *@digest, which must be equal on hosts
 	 * whose states are equal.  Returns 0 or a negative errno.  "paxosctl compare" calls for it.
 	 * With PAXOS_VERIFY_STORAGE and sync(), the hosts are also compared before this one serves
-	 * a state that it has found in its storage or has restored.
+	 * a state that it has found in its storage or has restored.  If no other host answers, the
+	 * state is served unverified.
 	 */
 	int (*digest)(void *user, uint64_t *digest);
 
@@ -118,7 +121,10 @@ int paxos_info(struct paxos *paxos, struct paxos_info *info);
 int paxos_submit(struct paxos *paxos, const void *value, size_t length, void *request);
 /* Done when every value that was acknowledged earlier, on any host, is applied here. */
 int paxos_read(struct paxos *paxos, void *request);
-/* Done when DIRECTORY/snapshot holds everything applied so far.  A copy of it is a backup. */
+/*
+ * Done when DIRECTORY/snapshot holds everything applied so far.  A copy of it is a backup.  With
+ * sync(), the library may delete that file ten minutes after it was saved.
+ */
 int paxos_snapshot(struct paxos *paxos, void *request);
 /*
  * Makes the backup in @fd the state of all hosts.  -ENOTEMPTY: the group has a state already.  A
@@ -127,15 +133,17 @@ int paxos_snapshot(struct paxos *paxos, void *request);
 int paxos_import(struct paxos *paxos, int fd, void *request);
 
 /*
- * Blocks until no request is pending.  If any failed, returns its error, preferably -ETIMEDOUT.
- * -EDEADLK: the remaining requests wait for paxos_saved().
+ * Blocks until no request is pending.  If any failed during this call, returns its error,
+ * preferably -ETIMEDOUT.  -EDEADLK: a callback made the call, or the remaining requests wait for
+ * paxos_saved(); they stay pending, and may still take effect.
  */
 int paxos_wait(struct paxos *paxos);
 /* A descriptor that is readable when paxos_process() has work, or a negative errno. */
 int paxos_fd(struct paxos *paxos);
 /*
  * Waits for work for at most @timeout_ms (-1: no limit), and does a bounded amount of it.  It may
- * return early.  An error is permanent: all requests have completed, and the handle must be closed.
+ * return early.  -EDEADLK: a callback made the call.  Any other error is permanent: all requests
+ * have completed, and the handle must be closed.
  */
 int paxos_process(struct paxos *paxos, int timeout_ms);
 
@@ -145,7 +153,8 @@ int paxos_saved(struct paxos *paxos, int error);
 int paxos_position(struct paxos *paxos, struct paxos_position *position);
 /*
  * Fails the handle with -ECANCELED, for a program that cannot continue; only done() is called after
- * that.  "paxosctl status" shows @reason on every host, with the slot if apply() is running.
+ * that.  If the handle has a directory, "paxosctl status" shows @reason on every host, with the
+ * slot if apply() is running.
  */
 void paxos_abort(struct paxos *paxos, const char *reason);
 

@@ -24,7 +24,8 @@ struct paxos_machine;
  * @value: the submitted bytes, which may be unaligned; valid until the callback returns
  * @length: the length of @value, at least 1
  * @slot: its slot in the log; several updates can share one
- * @local: it was submitted to this struct paxos_machine.  The state must not depend on this
+ * @local: it was submitted to this struct paxos_machine.  The state must not depend on this.
+ *	With parse(), it is always false
  */
 struct paxos_update {
 	const void *value;
@@ -59,7 +60,8 @@ enum paxos_machine_phase {
  * @state_limit: the largest @state_max that the known journals allow; 0 if none is known
  * @phase: how current the state is
  * @error: 0, or a fault that `paxosctl status` and the kernel log explain.  -EOPNOTSUPP: the group
- *	lacks `kernel = machine`; -ESTALE: it has another log than the one that was applied;
+ *	lacks `kernel = machine`; -ESTALE: it has another log than the one that was applied, or a
+ *	checkpoint has left the outcome of pending updates unknown, which halts the machine;
  *	-EMEDIUMTYPE: another application wrote that log; -EPROTONOSUPPORT: a newer module did;
  *	-EFBIG: @state_max is too large for a journal; -EOVERFLOW: a state exceeds @state_max;
  *	-ENOSPC: no checkpoint fits; -ENODATA: the log has none; or a callback's or a read's error
@@ -80,13 +82,15 @@ struct paxos_machine_info {
  * @name: identifies the format of the updates and the state, and must never change.  A machine
  *	does not use a log that was written under another name
  * @state_max: the most bytes that @save ever writes, up to PAXOS_STATE_BYTES_MAX.  A buffer of this
- *	size is allocated.  Each journal needs eight times as much, plus 4 MiB
+ *	size is allocated.  Each journal needs eight times as much, plus 4 MiB.  With @parse, the
+ *	limit is 32732 bytes
  * @apply: changes the state, identically on all hosts.  Return 0, also for an update that is
  *	rejected, for example because a table is full
  * @save: writes the state to @buffer, which has @state_max bytes, and returns its length.  Write
  *	equal states as equal bytes, so that another host can finish an interrupted checkpoint.
  *	An error is reported, and the save is repeated later
- * @restore: replaces the state with a newer one, which @save has written on any host
+ * @restore: replaces the state with one that @save has written on any host.  That state is newer,
+ *	unless a salvage has changed updates that this machine had applied
  * @changed: optional; reports that @info has changed, at most once for a series of updates
  * @parse: optional, and only for a module whose logs predate this API.  Each update and each state
  *	is then one log entry as it stands, so updates may be lost or reordered.  Return 0 for an

@@ -337,8 +337,9 @@ definitions:
       -
         name: suspended
         doc: >-
-          the disk failed, or peers report a different membership; the node
-          neither votes nor proposes
+          a fault has stopped the node, such as a failed disk, a restored VM or
+          peers that report a different membership; it neither votes nor
+          proposes. REASON gives the cause
       -
         name: no-quorum
         doc: the node participates, but cannot reach a majority
@@ -349,8 +350,9 @@ definitions:
       -
         name: snapshot-needed
         doc: >-
-          every peer has trimmed slots that this node lacks. Install a snapshot
-          of the application, then send SNAPSHOT_INSTALLED
+          the reachable peers have trimmed slots that are missing or corrupt
+          here, or the journal has no space for the missing slots. Install a
+          snapshot of the application, then send SNAPSHOT_INSTALLED
       -
         name: joining
         doc: formatted to join; not yet added to the group
@@ -364,10 +366,14 @@ definitions:
     entries:
       -
         name: ok
-        doc: heard from within an election timeout
+        doc: >-
+          caught up, and known to be alive within an election timeout plus a
+          heartbeat
       -
         name: catch-up
-        doc: reachable, but more than an election timeout behind
+        doc: >-
+          reachable, but lacks more than 256 of the slots that were chosen an
+          election timeout ago
       -
         name: unreachable
         doc: not heard from recently, or its address is unknown
@@ -379,7 +385,9 @@ definitions:
           a group that began without this node
       -
         name: forgotten
-        doc: has lost durable state that it had promised, and does not vote
+        doc: >-
+          has lost durable state that it had promised, or reports a membership
+          that is known to be wrong; it does not vote
   -
     type: enum
     name: room
@@ -481,7 +489,9 @@ definitions:
           is the group's first event
       -
         name: group-gone
-        doc: the group was deleted on this host, and its device was released
+        doc: >-
+          the group, in which this host was NODE, was deleted here, and its
+          device was released
       -
         name: state
         doc: >-
@@ -517,7 +527,10 @@ definitions:
           bootstrap is complete: all voters have confirmed each other's disks
       -
         name: refused
-        doc: a host that claims to be NODE was refused; WHY gives the reason
+        doc: >-
+          a host that claims to be NODE was refused; WHY gives the reason. At
+          most 8 events of this type and the next are sent per election timeout;
+          the others leave no gap in SEQUENCE
       -
         name: refused-us
         doc: NODE refused this node; WHY gives the reason
@@ -548,7 +561,8 @@ definitions:
           three quarters of this node's journal space for new values are used,
           so the log should be trimmed. The event repeats only after usage has
           fallen below half. With automatic trimming, it is sent only if a
-          CLAIM, an unsaved state or KEEP_COPY prevents the trim
+          CLAIM, an unsaved state or KEEP_COPY prevents the trim, or if the
+          group is exclusive
   -
     type: enum
     name: reason
@@ -1183,8 +1197,8 @@ attribute-sets:
         name: reason
         type: string
         doc: >-
-          Why nothing is being chosen, or why this node does not participate;
-          absent if there is no problem
+          Why nothing is being chosen or this node does not participate, or a
+          warning such as an almost full journal; absent if there is no problem
       -
         name: leader
         type: u16
@@ -1201,8 +1215,9 @@ attribute-sets:
         name: voters-up
         type: u8
         doc: >-
-          Number of voters heard from within an election timeout, including this
-          node
+          Number of voters that count for this node's quorum, including this
+          node. A voter does not count if it is unreachable, does not hear this
+          node, has lost durable state, or is far behind and needs a snapshot
       -
         name: chosen
         type: u64
@@ -1364,13 +1379,15 @@ attribute-sets:
         name: tolerance
         type: s32
         doc: >-
-          How many more voters may fail before the group loses its quorum,
-          counting only voters that are able to vote; negative: it has none
+          How many more voters may fail while the group keeps a quorum and a
+          possible leader, counting only voters that are able to vote; negative:
+          it lacks either
       -
         name: safe-to-stop
         type: u8
         doc: >-
-          1 if the other voters that are able to vote are a majority
+          1 if the other voters that are able to vote are a majority, and one of
+          them may lead and reaches a majority without this node
       -
         name: can-vote
         type: u8
@@ -1540,7 +1557,8 @@ attribute-sets:
         name: slot
         type: u64
         doc: >-
-          Automatic trimming keeps every slot after it; absent in UNCLAIMED
+          Automatic trimming keeps every slot after it, except in an exclusive
+          group; absent in UNCLAIMED
       -
         name: pad
         type: pad
@@ -1556,8 +1574,9 @@ attribute-sets:
         type: u8
         doc: >-
           1 if the application's socket is open, else 0. That socket has opened
-          the channel NAME or, if none has, sent the report. Absent for an
-          ordinary claim, and if that node's module does not report it
+          the channel NAME or, if none has, sent the report. For a kernel state
+          machine, 1 while it is attached. Absent for an ordinary claim, and if
+          that node's module does not report it
   -
     name: report
     name-prefix: paxos-report-a-
@@ -1762,7 +1781,9 @@ attribute-sets:
       -
         name: heard-ms
         type: u64
-        doc: Time since it was last heard from; absent if it never was
+        doc: >-
+          Time since it was last heard from, by this node or by a leader that
+          vouches for it; absent if this node never heard from it
       -
         name: pad
         type: pad
@@ -1809,7 +1830,8 @@ attribute-sets:
         name: can-vote
         type: u8
         doc: >-
-          1 if it is a voter that is reachable, caught up and able to vote
+          1 if it is a voter that is reachable, caught up, able to vote and not
+          about to stop
       -
         name: reason-code
         type: u16
@@ -1895,8 +1917,7 @@ attribute-sets:
         type: u64
         doc: >-
           Time since it last reported its claims. Absent, like the next three,
-          if it has not since the group was started here, as with an older
-          module
+          if it has not since either node started, as with an older module
       -
         name: trim
         type: u64

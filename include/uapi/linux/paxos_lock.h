@@ -4,7 +4,7 @@
  *
  * To run a command under a lock, a process enters a cgroup of its own, opens the device, and calls
  * PAXOS_LOCK_SELECT and PAXOS_LOCK_ACQUIRE.  It then polls for POLLPRI, and starts the command if
- * PAXOS_LOCK_STATUS reports PAXOS_LOCK_HELD.  No ioctl waits for the network.
+ * PAXOS_LOCK_STATUS reports PAXOS_LOCK_HELD.  Only PAXOS_LOCK_DETACH waits for the network.
  *
  * The lock covers that cgroup and the request's lineage: the caller and the descendants that it
  * starts after the request, in whichever cgroup they are.  If the caller lacks CAP_KILL in its user
@@ -14,7 +14,8 @@
  *
  * The lock is granted only during such a poll or PAXOS_LOCK_STATUS.  A request that is first and is
  * not granted within its lease, or 20 s at most, leaves the table.  It stays PAXOS_LOCK_PENDING,
- * and is queued again by a later call.
+ * and is queued again by a later call.  That time doubles whenever the caller has missed its turn
+ * by not making such a call.
  *
  * Group names refer to the caller's network namespace.  Names end with a null byte.  Reserved
  * fields and unknown flags must be zero.
@@ -29,7 +30,7 @@
 #define PAXOS_LOCK_OWNER		"paxos_lock"	/* in PAXOS_STATUS_A_OWNER */
 
 #define PAXOS_LOCK_NAME_MAX		55	/* printable ASCII characters other than space */
-#define PAXOS_LOCK_REQUESTS_MAX		256	/* holders and waiters in a group */
+#define PAXOS_LOCK_REQUESTS_MAX		256	/* holders, waiters and notes in a group */
 #define PAXOS_LOCK_LEASE_DEFAULT_MS	5000
 #define PAXOS_LOCK_MARGIN_DEFAULT_MS	1000
 #define PAXOS_LOCK_MARGIN_MIN_MS	100
@@ -68,7 +69,7 @@ struct paxos_lock_acquire {
 /**
  * enum paxos_lock_state - the state of a request
  * @PAXOS_LOCK_PENDING: it is not in the table yet, or it is first and waits for a quorum
- * @PAXOS_LOCK_QUEUED: it waits behind another request
+ * @PAXOS_LOCK_QUEUED: it waits behind another request, or it is a note in the table
  * @PAXOS_LOCK_HELD: it has the lock
  * @PAXOS_LOCK_FENCED: it has lost the lock, and its remaining processes are killed
  * @PAXOS_LOCK_BUSY: another request was ahead, and it had PAXOS_LOCK_NONBLOCK
@@ -106,7 +107,7 @@ struct paxos_lock_status {
 	};
 };
 
-#define PAXOS_LOCK_FIRST	(1U << 0)	/* it holds the lock */
+#define PAXOS_LOCK_FIRST	(1U << 0)	/* it holds the lock, or is about to take it */
 #define PAXOS_LOCK_CHALLENGED	(1U << 1)	/* it will be evicted unless its node replies */
 #define PAXOS_LOCK_NOTE		(1U << 2)	/* it is a note */
 #define PAXOS_LOCK_ADMIN	(1U << 3)	/* the note was posted with CAP_NET_ADMIN */
@@ -115,7 +116,7 @@ struct paxos_lock_status {
  * struct paxos_lock_entry - a request in the table
  * @name: the name of the lock
  * @token: the slot at which it was queued, which is its fencing token
- * @term_ms: its lease plus its margin
+ * @term_ms: its lease plus its margin; unspecified for a note
  * @node: the node that made it
  * @flags: PAXOS_LOCK_FIRST, PAXOS_LOCK_CHALLENGED, PAXOS_LOCK_NOTE, PAXOS_LOCK_ADMIN
  */
@@ -206,13 +207,15 @@ struct paxos_lock_table {
 /*
  * Serve locks from a group, which cannot be deleted until it is detached.  Needs CAP_NET_ADMIN.
  * Repeating it has no effect.  ENOENT: no such group; EOPNOTSUPP: it was not added with
- * PAXOS_A_EXCLUSIVE; EBUSY: another module uses it, or it is being detached.
+ * PAXOS_A_EXCLUSIVE or PAXOS_A_KERNEL, or it has PAXOS_KERNEL_MACHINE; EBUSY: another module uses
+ * it, or it is being detached.
  */
 #define PAXOS_LOCK_ATTACH	_IOW(PAXOS_LOCK_IOCTL, 0x80, struct paxos_lock_group)
 
 /*
  * Undo PAXOS_LOCK_ATTACH, if it was done.  Waits up to two seconds for this node's releases to be
- * chosen.  Needs CAP_NET_ADMIN.  ENOENT: no such group; EBUSY: this node has holders or waiters.
+ * chosen.  Needs CAP_NET_ADMIN.  ENOENT: no such group; EBUSY: this node has holders, waiters or
+ * notes, or another call has detached the group meanwhile.
  */
 #define PAXOS_LOCK_DETACH	_IOW(PAXOS_LOCK_IOCTL, 0x81, struct paxos_lock_group)
 
@@ -242,8 +245,9 @@ struct paxos_lock_table {
  * ESHUTDOWN: the table has halted; EALREADY: the descriptor has a request.
  *
  * With PAXOS_LOCK_POST the request is a note: a name that all nodes can read for as long as the new
- * descriptor is open.  It takes a place in the table, but is never granted and means nothing to the
- * module.  The cgroup, the lease and the margin must be 0.  Older modules list it as a lock.
+ * descriptor is open and its node is reachable.  It takes a place in the table, but is never
+ * granted and means nothing to the module.  The cgroup, the lease and the margin must be 0.  Older
+ * modules list it as a lock.
  */
 #define PAXOS_LOCK_ACQUIRE	_IOW(PAXOS_LOCK_IOCTL, 0x84, struct paxos_lock_acquire)
 
