@@ -653,7 +653,7 @@ static int change_claim(struct paxos_group *group, enum paxos_kind kind, const c
  *	slots between them were already trimmed
  *
  * A claim survives restarts.  It does not restrict paxos_trim() or
- * paxos_snapshot_installed(), and they do not move it.
+ * paxos_snapshot_installed(), and they do not move it.  A state machine's trims ignore it too.
  *
  * Context: process; sleeps until the claim is durable, and a fatal signal ends the wait.
  * Not from a paxos_done_fn.

@@ -67,7 +67,8 @@ class Replica(_Client, Generic[Result]):
 
     The state advances only while one of the methods runs. The state machine is called in one of
     the threads that are in a method, and never in two at once. Snapshots are kept in the directory;
-    without one, the log is never trimmed. A request fails after `timeout` seconds without progress.
+    without one, this replica never trims the log.
+    A request fails after `timeout` seconds without progress.
     Requests raise Refused, UnknownOutcome or Stopped. If one is interrupted, for example by Ctrl-C,
     its outcome is unknown and the replica remains usable.
 
