@@ -179,12 +179,15 @@ def stream_cost(results: Results) -> str:
 
 
 def runs(results: Results) -> str:
-    """Where the figures come from, and what it costs to measure them again."""
-    rows = [[f"`{scenario}`", SYSTEMS[system], run["version"], str(run["repetitions"]),
-             f"{run['cpu_s']:.0f}"]
-            for scenario, systems in (SCENARIOS | QUICK).items() for system in systems
-            if (run := results.runs.get(f"{scenario}/{system}"))]
-    return table(["Scenario", "System", "Version", "Repetitions", "Host CPU time, s"], rows)
+    """Where the figures come from: one row for each version of a system."""
+    rows: dict[tuple[str, str], list[str]] = {}
+    for system, name in SYSTEMS.items():
+        for scenario in SCENARIOS | QUICK:
+            if run := results.runs.get(f"{scenario}/{system}"):
+                rows.setdefault((name, run["version"]), []).append(
+                    f"`{scenario}` ({run['repetitions']})")
+    return table(["System", "Version", "Scenarios (repetitions)"],
+                 ([*key, ", ".join(scenarios)] for key, scenarios in rows.items()))
 
 
 TABLES: dict[str, Callable[[Results], str]] = {
