@@ -187,6 +187,14 @@ fi
 %{python3_sitelib}/paxos/
 
 %changelog
+* Sun Jan 03 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.6.0-1
+- Read upgrade.md first. New groups use log format 5, which 0.5.0 cannot read
+- Fix the loss of values from journals in files, on a full file system or Btrfs
+- propose --lines keeps its order; add learn --sync, --tail and --log
+- Fix an oops after a kernel module's failed init; add paxos_cancel()
+- Recovery masks the old nodes' units, and create writes gid as a name
+- libpaxos verifies a host whose clock is slow
+
 * Sat Jan 02 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.5.0-1
 - Read upgrade.md first. The log format does not change
 - Update copies of the systemd drop-in for locks
