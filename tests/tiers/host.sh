@@ -32,9 +32,10 @@ add_tier lab explore-long 300 "The exhaustive search with larger budgets, and th
 add_tier lab simulator-long 300 "More seeds of the simulator, and more bit flips."
 add_tier lab salvage 200 "Salvage after a zeroed block on each of three disks, and its mutants.
 	Size: 60 combinations; with LONG=1, 300."
-add_tier lab released-options 25 "Command lines and configuration files parse as in 0.3.0."
+add_tier ci released-options 30 "Command lines and configuration files parse as in 0.5.0; with
+	LONG=1, also as in 0.3.0 and 0.4.0."
 
-background_tiers+=(core simulator explore seeds style mutants disk-mutants
+background_tiers+=(core simulator explore seeds style released-options mutants disk-mutants
 	simulator-long explore-long salvage)
 
 tier_tools() { flock userspace make -s -C userspace check-units; }
@@ -70,7 +71,8 @@ tier_released-cores() { make -s -C tests/kunit/released check; }
 tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)"; }
 tier_explore() { make -s -C tests/explore check; }
 tier_simulator() { make -s -C tests/sim variants; }
-tier_released-options() { userspace/tests/released-options; }
+# shellcheck disable=SC2046 # no word with LONG=1
+tier_released-options() { userspace/tests/released-options $(sized 0.5.0 ""); }
 tier_style() { tests/static/style; }
 tier_explore-long() { make -s -C tests/explore lab; }
 tier_simulator-long() { make -s -C tests/sim lab; }
