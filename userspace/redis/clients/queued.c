@@ -96,8 +96,8 @@ static void run_local(struct replies *replies, struct reader *reader)
 	read_u32(reader);
 	entry_read_command(reader, &command);
 	reads = command_find(command.argv[0])->class == COMMAND_READ;
-	keep(replies, call_command(reads ? CALL_READ : CALL_PLAIN, command.database, command.argv,
-				   command.argc, replies->resp3));
+	keep(replies, run_call(reads ? CALL_READ : CALL_PLAIN, command.database, command.argv,
+			       command.argc, replies->resp3));
 	free(command.argv);
 }
 

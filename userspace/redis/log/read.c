@@ -153,8 +153,8 @@ static void run_read(struct read *read)
 
 	denial_set_client(read->client->id);
 	access_limit(rules, reader.bad ? 0 : size);
-	reply = call_command(CALL_READ, read->client->database, read->argv, read->argc,
-			     read->client->resp3);
+	reply = run_call(CALL_READ, read->client->database, read->argv, read->argc,
+			 read->client->resp3);
 	access_unlimit();
 	read->argc = 0;		/* the call has taken the strings */
 	client_answer(read->client, reply);

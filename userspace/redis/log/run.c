@@ -56,6 +56,18 @@ void run_stop(const char *format, ...)
 	exit(1);
 }
 
+struct redis_reply *run_call(enum call_mode mode, int database, struct redis_string **argv,
+			     int argc, bool resp3)
+{
+	const char *format = resp3 ? "E3v" : "Ev";
+
+	if (redis.select_db(call_ctx, database) != REDIS_OK)
+		run_stop("uses database %d: raise this server's \"databases\" setting", database);
+	if (access_set_lua_user(call_ctx, argv[0]))
+		format = resp3 ? "CE3v" : "CEv";
+	return call_command(mode, format, argv, argc);
+}
+
 bool run_command(struct reader *reader, bool awaited, bool resp3, struct redis_reply **reply)
 {
 	const struct command *known;
@@ -71,7 +83,7 @@ bool run_command(struct reader *reader, bool awaited, bool resp3, struct redis_r
 		return true;
 	}
 	known = command_find(command.argv[0]);
-	*reply = call_command(CALL_ENTRY, command.database, command.argv, command.argc, resp3);
+	*reply = run_call(CALL_ENTRY, command.database, command.argv, command.argc, resp3);
 	free(command.argv);
 	review_reply(*reply);
 	if (!local)

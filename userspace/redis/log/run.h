@@ -7,8 +7,8 @@
 #include <stdint.h>
 
 #include "../../lib/log/parts.h"
-#include "../server/api.h"
 #include "../server/bytes.h"
+#include "../server/call.h"
 
 /* How far the log was executed; it is in every snapshot. */
 extern struct run {
@@ -29,6 +29,9 @@ static inline uint64_t run_applied(void)
 	return run.slot - run.applying;
 }
 
+/* Runs @argv as the current user, and takes the strings, not the array.  Errors are replies. */
+struct redis_reply *run_call(enum call_mode mode, int database, struct redis_string **argv,
+			     int argc, bool resp3);
 /*
  * Runs the next command of an operation; false if it is malformed.  Unless a client has @awaited
  * the reply, a command that only reads is skipped, and *@reply is NULL.

@@ -128,7 +128,7 @@ static bool execute(const struct set *sets, uint32_t count)
 		redis.retain_string(NULL, keys[i]);
 	}
 	keys_get_ttls = sets->stored;
-	reply = call_command(CALL_ENTRY, sets->database, argv, 1 + 2 * count, false);
+	reply = run_call(CALL_ENTRY, sets->database, argv, 1 + 2 * count, false);
 	keys_get_ttls = false;
 	done = redis.reply_type(reply) != REDIS_REPLY_ERROR;
 	if (done)

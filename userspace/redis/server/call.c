@@ -9,8 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../clients/access.h"
-#include "../log/run.h"
 #include "call.h"
 
 enum call_mode call_mode;
@@ -46,17 +44,12 @@ void call_begun(void)
 		redis.free_string(NULL, strings[i]);
 }
 
-struct redis_reply *call_command(enum call_mode mode, int database, struct redis_string **argv,
-				 int argc, bool resp3)
+struct redis_reply *call_command(enum call_mode mode, const char *format,
+				 struct redis_string **argv, int argc)
 {
-	const char *format = resp3 ? "E3v" : "Ev";
 	enum call_mode before = call_enter(mode);
 	struct redis_reply *reply;
 
-	if (redis.select_db(call_ctx, database) != REDIS_OK)
-		run_stop("uses database %d: raise this server's \"databases\" setting", database);
-	if (access_set_lua_user(call_ctx, argv[0]))
-		format = resp3 ? "CE3v" : "CEv";
 	ours = argv;
 	our_count = argc;
 	reply = redis.call(call_ctx, redis.text(argv[0], NULL), format, argv + 1, (size_t)argc - 1);

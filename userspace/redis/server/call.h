@@ -30,9 +30,9 @@ static inline bool call_under_way(void)
 enum call_mode call_enter(enum call_mode mode);
 void call_leave(enum call_mode before);
 
-/* Runs @argv, and takes the strings, not the array.  Errors come as replies. */
-struct redis_reply *call_command(enum call_mode mode, int database, struct redis_string **argv,
-				 int argc, bool resp3);
+/* Runs @argv in call_ctx, and takes the strings, not the array.  @format ends with "v". */
+struct redis_reply *call_command(enum call_mode mode, const char *format,
+				 struct redis_string **argv, int argc);
 /* For the filter, first of all: Redis has its own references to the strings of call_command(). */
 void call_begun(void);
 
