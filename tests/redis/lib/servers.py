@@ -158,7 +158,7 @@ class Servers:
         return pathlib.Path(self.folder, f"etc{node}", name)
 
     def configure(self, node):
-        """Set a server up as the module's README says: redis.conf includes the sample paxos.conf.
+        """Set a server up as the guide says: redis.conf includes the sample paxos.conf.
 
         A file is written only if its settings have changed, so CONFIG REWRITE outlasts a restart.
         """

@@ -297,7 +297,7 @@ int link_propose(struct link *link, const struct ipc_proposal *proposal, uint64_
 		return 0;
 	answer->result.cookie = proposal->cookie;
 	if (is_cut(link, link->node))
-		answer->result.error = EHOSTUNREACH;
+		answer->result.error = exists(link, "pending") ? ETIMEDOUT : EHOSTUNREACH;
 	else if (exists(link, "journal-full"))
 		answer->result.error = ENOSPC;
 	else if (exists(link, "stalled"))

@@ -12,6 +12,7 @@
 #include "../server/host.h"
 #include "../server/call.h"
 #include "client.h"
+#include "consumers.h"
 #include "input.h"
 #include "memory.h"
 #include "tracking.h"
@@ -119,6 +120,7 @@ static void wake(struct client *client, struct answer *answer)
 			free_answer(NULL, answer);
 		return;
 	}
+	consumers_done(client);
 	waiting_end(client->waiter);
 	transaction_free(client->exec);
 	redis.unblock_client(client->blocked, answer);
@@ -176,6 +178,8 @@ void client_close(struct client *client)
 {
 	if (!client)
 		return;
+	if (client->consuming)
+		consumers_note_hangup();
 	if (client->blocked)
 		redis.close_client(NULL, client->id);
 	client_refuse(client, "TRYAGAIN the outcome of this command is unknown");

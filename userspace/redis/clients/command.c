@@ -68,6 +68,11 @@ bool command_joins(const struct command *command)
 	       (command->class == COMMAND_WRITE || command->class == COMMAND_READ);
 }
 
+bool command_consumes(const struct command *command)
+{
+	return command->consumes || command->runs_others || command->foreign;
+}
+
 bool command_fits(const struct command *command, int words)
 {
 	return command->words < 0 ? words >= -command->words : words == command->words;
@@ -339,6 +344,7 @@ static void take_verdict(const struct command_verdict *verdict)
 		command->verdict = verdict;
 		command->absent = true;
 		command->waits_for = verdict->waits_for;
+		command->consumes = verdict->waits_for || names_has(verdicts_consuming, each.name);
 		if (verdict->class == COMMAND_REFUSED) {
 			command->class = COMMAND_REFUSED;
 			command->why = verdict->why;

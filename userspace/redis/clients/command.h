@@ -31,6 +31,7 @@ struct command {
 	bool admin;		/* it is about the server, not about data */
 	bool readonly;		/* Redis tracks its keys, even if it is logged, like PFCOUNT */
 	bool grows;		/* it is refused when memory is short */
+	bool consumes;		/* its reply may have data that it removes */
 	bool not_in_scripts;	/* Redis refuses it there */
 	bool runs_others;	/* a script: with the rights of who asks for it */
 	bool only_clients;	/* it is refused in scripts */
@@ -86,6 +87,8 @@ void command_add_probe(const char *name, int words, redis_command run);
 struct command *command_look(const char *name, size_t size);
 /* It is like any other, wherever it stands among them. */
 bool command_joins(const struct command *command);
+/* It is a write that can lose data if its reply is not delivered. */
+bool command_consumes(const struct command *command);
 /* With so many words Redis does not refuse it at once. */
 bool command_fits(const struct command *command, int words);
 /* It may add to the data, with @first after its name. */

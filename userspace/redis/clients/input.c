@@ -16,6 +16,7 @@
 #include "../server/connections.h"
 #include "../server/host.h"
 #include "../server/version.h"
+#include "consumers.h"
 #include "input.h"
 #include "session.h"
 
@@ -67,7 +68,7 @@ static void take_socket(const struct connection *connection, void *input)
 
 static void start_polling(struct input *input, struct redis_ctx *ctx)
 {
-	struct epoll_event event = { .events = EPOLLIN, .data.ptr = input };
+	struct epoll_event event = { .events = EPOLLIN | EPOLLRDHUP, .data.ptr = input };
 
 	input->client = redis_client_of(ctx);
 	input->fd = -1;
@@ -110,6 +111,13 @@ void input_resume(uint64_t id)
 	inputs.unprotect(session->input.client);
 }
 
+bool input_has_ended(uint64_t id)
+{
+	const struct session *session = session_of(id);
+
+	return session && session->input.ended;
+}
+
 void input_disconnect(uint64_t id)
 {
 	input_resume(id);
@@ -125,8 +133,13 @@ void input_after_poll(void)
 	for (int i = 0; i < count; i++) {
 		struct input *input = inputs.events[i].data.ptr;
 
-		if (input->suspended)
-			inputs.protect(input->client);
+		if (!input->suspended)
+			continue;
+		inputs.protect(input->client);
+		if (!input->ended && inputs.events[i].events & EPOLLRDHUP) {
+			input->ended = true;
+			consumers_note_hangup();
+		}
 	}
 }
 

@@ -10,6 +10,7 @@ struct input {
 	void *client;		/* the server's structure; NULL before the first input_suspend() */
 	int fd;			/* -1 if it is not being polled */
 	bool suspended;
+	bool ended;		/* the end of the stream arrived while it was suspended */
 };
 
 /* NULL, or why this server should not have this value of io-threads. */
@@ -20,6 +21,8 @@ void input_open(void);
 void input_suspend(struct redis_ctx *ctx);
 /* Does nothing if the input is not suspended. */
 void input_resume(uint64_t id);
+/* The client has closed or half-closed the connection, but the server has not noticed yet. */
+bool input_has_ended(uint64_t id);
 /* Closes a connection now, although the server would postpone that while it is suspended. */
 void input_disconnect(uint64_t id);
 /* The server has polled its sockets, and is about to read them. */

@@ -32,6 +32,7 @@
 #include "../server/call.h"
 #include "access.h"
 #include "command.h"
+#include "consumers.h"
 #include "../log/entry.h"
 #include "../log/sets.h"
 #include "listeners.h"
@@ -360,8 +361,12 @@ static void fill(struct side *side)
 		put(&side->in, buffer, size);
 	if (left_in(&side->in) > WAITING_BYTES)
 		side->link->gone = true;
-	if (!size || (size < 0 && errno != EAGAIN))
-		side->ended = true;
+	if (side->ended || size > 0 || (size < 0 && errno == EAGAIN))
+		return;
+	side->ended = true;
+	/* The server may see the end of the stream only after it has replied. */
+	if (side->link->awaited)
+		consumers_note_hangup();
 }
 
 /* A forked child shares the socket, so close() alone would neither end it nor stop its events. */
@@ -551,7 +556,7 @@ static bool take_batch(struct redis_ctx *ctx, struct reader *reader, struct queu
 				return false;
 			accepted_forms |= access_is_unlimited() ? form : 0;
 		}
-		into = queued_add(queued, command && queued_is_local(command));
+		into = queued_add(queued, command);
 		bytes_put(into, start, reader->at - start);
 		write_u32(into->at + into->size - (reader->at - start), database);
 	}

@@ -21,24 +21,27 @@ struct replies {
 	bool resp3;
 };
 
-struct bytes *queued_add(struct queued *queued, bool local)
+/* A read-only script would disturb the random numbers of the logged scripts around it. */
+static bool is_local(const struct command *command)
 {
-	if (!local) {
+	if (command->runs_others || command->pack || command->class == COMMAND_WRITE)
+		return false;
+	return command->class == COMMAND_READ ||
+	       (command->verdict && command->verdict->class == COMMAND_LOCAL);
+}
+
+struct bytes *queued_add(struct queued *queued, const struct command *command)
+{
+	/* A later command may delete what a read returns. */
+	if (command && (command_consumes(command) || command->class == COMMAND_READ))
+		queued->consumes = true;
+	if (!command || !is_local(command)) {
 		queued->logged_count++;
 		return &queued->logged;
 	}
 	queued->local_count++;
 	bytes_put_u32(&queued->local, queued->logged_count);
 	return &queued->local;
-}
-
-/* A read-only script would disturb the random numbers of the logged scripts around it. */
-bool queued_is_local(const struct command *command)
-{
-	if (command->runs_others || command->pack || command->class == COMMAND_WRITE)
-		return false;
-	return command->class == COMMAND_READ ||
-	       (command->verdict && command->verdict->class == COMMAND_LOCAL);
 }
 
 void queued_free(struct queued *queued)

@@ -14,11 +14,11 @@ struct queued {
 	struct bytes logged;
 	struct bytes local;	/* each follows the number of logged commands before it */
 	uint32_t logged_count, local_count;
+	bool consumes;		/* see command_consumes() */
 };
 
-/* Counts a command, and returns the buffer to which the caller must append it. */
-struct bytes *queued_add(struct queued *queued, bool local);
-bool queued_is_local(const struct command *command);
+/* Counts @command, and returns the buffer to which the caller must append it.  NULL is a SET. */
+struct bytes *queued_add(struct queued *queued, const struct command *command);
 void queued_free(struct queued *queued);
 
 /* expiry_before_read() for all local commands. */

@@ -6,6 +6,7 @@
 #include "../server/call.h"
 #include "../server/caller.h"
 #include "command.h"
+#include "consumers.h"
 #include "denial.h"
 #include "../log/entry.h"
 #include "../log/log.h"
@@ -97,7 +98,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	client->tracked = (command->runs_others || command->readonly) && tracking_is_deferred(ctx);
 	if (command->waits_for && argc > 2)
 		waiting_begin(client, command, argv, argc, &operation);
-	write_add(client, &operation);
+	consumers_submit(client, &operation, command_consumes(command));
 	turn_has_work();
 	return REDIS_OK;
 }

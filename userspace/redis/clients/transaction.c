@@ -20,9 +20,9 @@
 #include "../log/run.h"
 #include "../server/clock.h"
 #include "../log/turn.h"
-#include "../log/write.h"
 #include "state.h"
 #include "../snapshot/guard.h"
+#include "consumers.h"
 #include "denial.h"
 #include "tracking.h"
 #include "transaction.h"
@@ -210,7 +210,7 @@ static void attempt(struct client *client)
 	if (!exec->watches)
 		bytes_free(&exec->queued.logged);
 	queued_expire(&exec->queued, clock_steady_ms());
-	write_add(client, &operation);
+	consumers_submit(client, &operation, exec->queued.consumes);
 	turn_has_work();
 }
 
@@ -306,7 +306,7 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 				     "ERR Command not allowed inside a transaction: %s applies to one host only",
 				     command->name);
 	}
-	into = queued_add(&session->queued, queued_is_local(command));
+	into = queued_add(&session->queued, command);
 	if (!(command->pack ?: entry_pack)(ctx, argv, argc, into)) {
 		session->broken = true;
 		return REDIS_OK;

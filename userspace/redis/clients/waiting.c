@@ -14,7 +14,8 @@
 
 #include "../server/host.h"
 #include "../server/call.h"
-#include "../log/write.h"
+#include "../failover/disconnect.h"
+#include "consumers.h"
 #include "queues.h"
 #include "../log/turn.h"
 #include "../server/timer.h"
@@ -135,7 +136,12 @@ static void on_gone(struct redis_ctx *ctx, struct redis_blocked *blocked)
 {
 	struct waiter *waiter = *place_in_table(redis.client_id(ctx));
 
-	if (!waiter || waiter->ends)
+	if (!waiter)
+		return;
+	waiter->client->gone = true;
+	if (waiter->client->consuming)
+		consumers_note_hangup();
+	if (waiter->ends)
 		return;
 	waiter->ends = "";
 	if (waiter->state == TRYING)
@@ -249,8 +255,10 @@ bool waiting_on(struct client *client, struct redis_reply *reply)
 	    (type != REDIS_REPLY_ERROR || !waiter->again || has_something(waiter))) {
 		for (int i = 0; i < waiter->count; i++)
 			waiter->places[i].queue->changes += 2;
+		disconnect_spare_stale();
 		return false;
 	}
+	consumers_done(client);
 	redis.free_reply(reply);
 	waiter->again = true;
 	/* It may wait for ever, so the server must notice if it disconnects. */
@@ -284,7 +292,7 @@ static void try(struct waiter *waiter)
 
 	become(waiter, TRYING);
 	bytes_put(&operation, waiter->operation.at, waiter->operation.size);
-	write_add(waiter->client, &operation);
+	consumers_submit(waiter->client, &operation, true);
 }
 
 static bool is_stream(const struct queue *queue)
@@ -336,6 +344,13 @@ unsigned int waiting_count(void)
 bool waiting_has(uint64_t id)
 {
 	return *place_in_table(id);
+}
+
+bool waiting_may_receive(uint64_t id)
+{
+	const struct waiter *waiter = *place_in_table(id);
+
+	return waiter && waiter->client->consuming && !input_has_ended(id);
 }
 
 /* CLIENT UNBLOCK id [TIMEOUT|ERROR]; what else CLIENT does never comes here. */

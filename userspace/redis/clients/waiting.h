@@ -25,5 +25,7 @@ void waiting_flush(void);
 unsigned int waiting_count(void);
 /* Is the client with this id in a blocking command? */
 bool waiting_has(uint64_t id);
+/* Is it still connected, with an attempt in flight that may take an element? */
+bool waiting_may_receive(uint64_t id);
 
 #endif

@@ -240,3 +240,6 @@ const char *const verdicts_optional[] = {
 /* These depend on the clock.  Only Valkey has the last two, and its field expiry is refused. */
 const char *const verdicts_unsafe =
 	"xadd:idmp xadd:idmpauto xreadgroup:claim hsetex:nx hsetex:xx";
+
+const char *const verdicts_consuming =
+	"getdel getset hgetdel lmove lmpop lpop rpop rpoplpush spop zmpop zpopmax zpopmin";

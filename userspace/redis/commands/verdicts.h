@@ -58,4 +58,7 @@ extern const char *const verdicts_optional[];
 /* The options that are known not to be deterministic. */
 extern const char *const verdicts_unsafe;
 
+/* The commands that return data which they remove, apart from those with @waits_for. */
+extern const char *const verdicts_consuming;
+
 #endif

@@ -2,6 +2,7 @@
 /*
  * Client libraries look for another host only when a connection fails, and not after an error
  * reply.  Connections that use only local commands, such as an administrator's, are never closed.
+ * A blocking command stays connected while an attempt is in flight that may take an element.
  */
 #include <string.h>
 
@@ -16,12 +17,17 @@ static struct {
 	uint64_t last_stale;	/* client ids only grow */
 } outage;
 
+static bool is_closable_wait(const struct connection *connection)
+{
+	return strchr(connection->flags, 'b') && !waiting_may_receive(connection->id);
+}
+
 /* A client that waits for the log is also blocked, but in one of the module's own commands. */
 static bool is_listener(const struct connection *connection)
 {
 	if (strpbrk(connection->flags, "Pt"))
 		return true;
-	return strchr(connection->flags, 'b') &&
+	return is_closable_wait(connection) &&
 	       (waiting_has(connection->id) || strncmp(connection->command, "paxos", 5));
 }
 
@@ -40,7 +46,7 @@ static void mark_stale(const struct connection *connection, void *user)
 {
 	if (connection->id > outage.last_stale)
 		outage.last_stale = connection->id;
-	if (strchr(connection->flags, 'b') && !export_has(connection->id))
+	if (is_closable_wait(connection) && !export_has(connection->id))
 		input_disconnect(connection->id);
 }
 
@@ -51,10 +57,15 @@ void disconnect_requesters(void)
 	outage.offered = false;
 }
 
+void disconnect_spare_stale(void)
+{
+	outage.last_stale = 0;
+}
+
 void disconnect_end(void)
 {
 	outage.offered = true;
-	outage.last_stale = 0;
+	disconnect_spare_stale();
 }
 
 bool disconnect_if_stale(struct redis_ctx *ctx)

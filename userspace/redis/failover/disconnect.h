@@ -14,6 +14,8 @@ void disconnect_listeners(void);
  * others as stale.  Later connections chose this host although it is down, so they stay open.
  */
 void disconnect_requesters(void);
+/* A blocked client has received an element, and needs its connections in order to process it. */
+void disconnect_spare_stale(void);
 /* The host is healthy. */
 void disconnect_end(void);
 /* For a request that needs the log.  True: the connection was stale, and now has an error. */

@@ -8,6 +8,7 @@
 #include "write.h"
 #include "read.h"
 #include "turn.h"
+#include "../clients/consumers.h"
 #include "../clients/input.h"
 #include "../clients/state.h"
 #include "../clients/waiting.h"
@@ -17,6 +18,7 @@ static bool awake, again;
 static void flush(void)
 {
 	waiting_flush();
+	consumers_flush();
 	write_flush();
 	read_flush();
 }
