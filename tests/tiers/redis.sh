@@ -27,8 +27,9 @@ add_tier none redis-scale 100 "The costs of TTLs and of blocked clients, and imp
 	200,000 keys; with LONG=1, a million."
 add_tier lab redis-health 140 "PAXOS.HEALTH, Sentinel discovery and paxosctl agree in an election,
 	under load, on a hung disk, and with stopped or crashing servers."
-add_tier none redis-clients 330 "Five client libraries and HAProxy leave a failed host in time, and
-	four job queues survive a kill. Installs them from Debian and npm."
+add_tier none redis-clients 650 "Five client libraries and HAProxy leave a failed host in time, and
+	four job queues survive a kill, a partition and an upgrade. Installs them from Debian and
+	npm."
 add_tier none redis-million 3000 "A million generated commands on Redis 7.0, and another on the
 	newest Redis, which is skipped without micromamba."
 add_tier none redis-speed 1000 "Redis throughput, and the cost of divergence checks."
@@ -44,7 +45,7 @@ redis_selftests() { # size, timeout, parts, guest's options...
 # The longest tests come first.
 tier_redis() {
 	tests/redis/run "suite --quick" scripts clocks lifetimes migration transfers identity failover \
-		admin backups cases countdown pipelines divergence convert expiry refusals reports \
+		admin backups outages cases countdown pipelines divergence convert expiry refusals reports \
 		demand subscribers states differential rules restarts verdicts versions watch blocking \
 		batches caching permissions skew switch
 }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Celery for ../applications: with_celery.py produce|work|check"""
+"""Celery for ../applications: with_celery.py produce|work [OPTION]...|check"""
 import sys
 
 import progress
@@ -13,6 +13,7 @@ if sys.argv[1] == "produce":
     sender = Celery(broker=progress.URL)
     progress.produce(lambda number: sender.send_task("square", (number,), task_id=f"j{number}"))
 elif sys.argv[1] == "work":
-    app.worker_main(["worker", "--concurrency", "2", "--hostname", progress.URL.removeprefix("redis://")])
+    app.worker_main(["worker", "--concurrency", "2", "--hostname", progress.URL.removeprefix("redis://"),
+                     *sys.argv[2:]])
 else:
     progress.check(lambda number: app.AsyncResult(f"j{number}").result)
