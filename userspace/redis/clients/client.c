@@ -141,6 +141,8 @@ static void give(struct client *client, struct answer answer)
 	copy->database = client ? client->database : 0;
 	copy->tracked = client && client->tracked;
 	copy->slot = run_applied();
+	if (client && client->closing && answer.kind != ANSWER_REPLY)
+		redis.close_client(NULL, client->id);
 	if (client)
 		wake(client, copy);
 	else

@@ -16,6 +16,7 @@ struct client {
 	bool tracked;		/* see tracking_is_deferred() */
 	bool consuming;		/* consumers.c has proposed its operation */
 	bool gone;		/* its connection has ended during a blocking command */
+	bool closing;		/* see waiting_postpone_close() */
 	struct waiter *waiter;	/* of waiting.c, if its command may wait */
 	struct exec *exec;	/* of transaction.c, for EXEC or a batch */
 	/* For the module's own operations: is called instead, and nothing is freed. */

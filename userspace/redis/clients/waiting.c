@@ -263,8 +263,8 @@ bool waiting_on(struct client *client, struct redis_reply *reply)
 	waiter->again = true;
 	/* It may wait for ever, so the server must notice if it disconnects. */
 	input_resume(client->id);
-	if (waiter->ends)
-		finish(waiter, waiter->ends);
+	if (waiter->ends || client->closing)
+		finish(waiter, waiter->ends ?: "");
 	else
 		become(waiter, IDLE);
 	return true;
@@ -346,11 +346,14 @@ bool waiting_has(uint64_t id)
 	return *place_in_table(id);
 }
 
-bool waiting_may_receive(uint64_t id)
+bool waiting_postpone_close(uint64_t id)
 {
 	const struct waiter *waiter = *place_in_table(id);
 
-	return waiter && waiter->client->consuming && !input_has_ended(id);
+	if (!waiter || !waiter->client->consuming || input_has_ended(id))
+		return false;
+	waiter->client->closing = true;
+	return true;
 }
 
 /* CLIENT UNBLOCK id [TIMEOUT|ERROR]; what else CLIENT does never comes here. */

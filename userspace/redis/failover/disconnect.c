@@ -14,12 +14,14 @@
 
 static struct {
 	bool offered;		/* the host has been healthy since the last outage */
+	bool spared;		/* stale connections are served for now */
 	uint64_t last_stale;	/* client ids only grow */
 } outage;
 
-static bool is_closable_wait(const struct connection *connection)
+static void disconnect(uint64_t id)
 {
-	return strchr(connection->flags, 'b') && !waiting_may_receive(connection->id);
+	if (!waiting_postpone_close(id))
+		input_disconnect(id);
 }
 
 /* A client that waits for the log is also blocked, but in one of the module's own commands. */
@@ -27,14 +29,14 @@ static bool is_listener(const struct connection *connection)
 {
 	if (strpbrk(connection->flags, "Pt"))
 		return true;
-	return is_closable_wait(connection) &&
+	return strchr(connection->flags, 'b') &&
 	       (waiting_has(connection->id) || strncmp(connection->command, "paxos", 5));
 }
 
 static void close_listener(const struct connection *connection, void *user)
 {
 	if (is_listener(connection))
-		input_disconnect(connection->id);
+		disconnect(connection->id);
 }
 
 void disconnect_listeners(void)
@@ -46,8 +48,8 @@ static void mark_stale(const struct connection *connection, void *user)
 {
 	if (connection->id > outage.last_stale)
 		outage.last_stale = connection->id;
-	if (is_closable_wait(connection) && !export_has(connection->id))
-		input_disconnect(connection->id);
+	if (strchr(connection->flags, 'b') && !export_has(connection->id))
+		disconnect(connection->id);
 }
 
 void disconnect_requesters(void)
@@ -55,22 +57,23 @@ void disconnect_requesters(void)
 	if (outage.offered)
 		connections_visit(0, mark_stale, NULL);
 	outage.offered = false;
+	outage.spared = false;
 }
 
 void disconnect_spare_stale(void)
 {
-	outage.last_stale = 0;
+	outage.spared = true;
 }
 
 void disconnect_end(void)
 {
 	outage.offered = true;
-	disconnect_spare_stale();
+	outage.last_stale = 0;
 }
 
 bool disconnect_if_stale(struct redis_ctx *ctx)
 {
-	if (!outage.last_stale || redis.client_id(ctx) > outage.last_stale)
+	if (!outage.last_stale || outage.spared || redis.client_id(ctx) > outage.last_stale)
 		return false;
 	redis.answer_error(ctx,
 			   "TRYAGAIN nothing was changed: this host is down; connect to another");

@@ -14,7 +14,10 @@ void disconnect_listeners(void);
  * others as stale.  Later connections chose this host although it is down, so they stay open.
  */
 void disconnect_requesters(void);
-/* A blocked client has received an element, and needs its connections in order to process it. */
+/*
+ * A blocked client has received an element, and needs its connections in order to process it.
+ * This lasts until the next disconnect_requesters().
+ */
 void disconnect_spare_stale(void);
 /* The host is healthy. */
 void disconnect_end(void);

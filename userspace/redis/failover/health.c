@@ -31,6 +31,7 @@ enum problem {
 	PROBLEM_NONE,
 	PROBLEM_HOST,		/* other hosts may be healthy */
 	PROBLEM_HELD,		/* the same, but guard.c still expects to serve the requests */
+	PROBLEM_RETURNING,	/* the same, but this host is about to be offered again */
 	PROBLEM_GROUP,		/* every host has it */
 };
 
@@ -78,7 +79,7 @@ static enum problem diagnose(void)
 		return found(PROBLEM_HOST, node.text);
 	/* Over a link that has returned in one direction, the node briefly counts a quorum. */
 	if (health.down && ready < health.election_ms / GRACES_PER_ELECTION)
-		return found(PROBLEM_HOST, "the quorum has only just returned");
+		return found(PROBLEM_RETURNING, "the quorum has only just returned");
 	if (run.slot < log_ready_slot())
 		return found(PROBLEM_HELD, "the server is replaying the log");
 	return import_reason() ? found(PROBLEM_GROUP, import_reason()) : PROBLEM_NONE;
@@ -120,7 +121,7 @@ bool health_is_down(void)
 
 bool health_prefers_others(void)
 {
-	return health.problem == PROBLEM_HOST || health.problem == PROBLEM_HELD ||
+	return (health.problem != PROBLEM_NONE && health.problem != PROBLEM_GROUP) ||
 	       redis.ctx_flags(call_ctx) & REDIS_CTX_LOADING;
 }
 
