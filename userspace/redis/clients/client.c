@@ -12,6 +12,7 @@
 #include "../server/host.h"
 #include "../server/call.h"
 #include "client.h"
+#include "consumers.h"
 #include "input.h"
 #include "memory.h"
 #include "tracking.h"
@@ -119,6 +120,7 @@ static void wake(struct client *client, struct answer *answer)
 			free_answer(NULL, answer);
 		return;
 	}
+	consumers_done(client);
 	waiting_end(client->waiter);
 	transaction_free(client->exec);
 	redis.unblock_client(client->blocked, answer);
@@ -139,6 +141,8 @@ static void give(struct client *client, struct answer answer)
 	copy->database = client ? client->database : 0;
 	copy->tracked = client && client->tracked;
 	copy->slot = run_applied();
+	if (client && client->closing && answer.kind != ANSWER_REPLY)
+		redis.close_client(NULL, client->id);
 	if (client)
 		wake(client, copy);
 	else
@@ -176,6 +180,8 @@ void client_close(struct client *client)
 {
 	if (!client)
 		return;
+	if (client->consuming)
+		consumers_note_hangup();
 	if (client->blocked)
 		redis.close_client(NULL, client->id);
 	client_refuse(client, "TRYAGAIN the outcome of this command is unknown");

@@ -2,6 +2,7 @@
 /*
  * Client libraries look for another host only when a connection fails, and not after an error
  * reply.  Connections that use only local commands, such as an administrator's, are never closed.
+ * A blocking command stays connected while an attempt is in flight that may take an element.
  */
 #include <string.h>
 
@@ -13,8 +14,15 @@
 
 static struct {
 	bool offered;		/* the host has been healthy since the last outage */
+	bool spared;		/* stale connections are served for now */
 	uint64_t last_stale;	/* client ids only grow */
 } outage;
+
+static void disconnect(uint64_t id)
+{
+	if (!waiting_postpone_close(id))
+		input_disconnect(id);
+}
 
 /* A client that waits for the log is also blocked, but in one of the module's own commands. */
 static bool is_listener(const struct connection *connection)
@@ -28,7 +36,7 @@ static bool is_listener(const struct connection *connection)
 static void close_listener(const struct connection *connection, void *user)
 {
 	if (is_listener(connection))
-		input_disconnect(connection->id);
+		disconnect(connection->id);
 }
 
 void disconnect_listeners(void)
@@ -41,7 +49,7 @@ static void mark_stale(const struct connection *connection, void *user)
 	if (connection->id > outage.last_stale)
 		outage.last_stale = connection->id;
 	if (strchr(connection->flags, 'b') && !export_has(connection->id))
-		input_disconnect(connection->id);
+		disconnect(connection->id);
 }
 
 void disconnect_requesters(void)
@@ -49,6 +57,12 @@ void disconnect_requesters(void)
 	if (outage.offered)
 		connections_visit(0, mark_stale, NULL);
 	outage.offered = false;
+	outage.spared = false;
+}
+
+void disconnect_spare_stale(void)
+{
+	outage.spared = true;
 }
 
 void disconnect_end(void)
@@ -59,7 +73,7 @@ void disconnect_end(void)
 
 bool disconnect_if_stale(struct redis_ctx *ctx)
 {
-	if (!outage.last_stale || redis.client_id(ctx) > outage.last_stale)
+	if (!outage.last_stale || outage.spared || redis.client_id(ctx) > outage.last_stale)
 		return false;
 	redis.answer_error(ctx,
 			   "TRYAGAIN nothing was changed: this host is down; connect to another");
