@@ -29,12 +29,14 @@ systemctl() {
 	case $* in
 	"start paxos@$group" | "enable --now paxos@$group")
 		paxosctl --idempotent up "$group" && start_application ;;
-	"stop paxos@$group" | "disable --now paxos@$group")
+	"mask paxos@$group") ;;
+	"stop paxos@$group")
 		stop_application && paxosctl --idempotent down "$group" ;;
 	"restart paxos@$group" | reboot)
 		stop_application && paxosctl down "$group" && paxosctl up "$group" &&
 			start_application ;;
 	"start kv" | "stop kv") "$1_application" ;;
+	"restart kv") stop_application && start_application ;;
 	"reload paxos@$group")
 		paxosctl up --reload "$group" ;;
 	*)

@@ -52,7 +52,7 @@ second_recovery() {
 old_group_returns() {
 	start 2 && start 3 && px 2 -t 30 propose kv old &&
 		refuses 4 "from before the recovery" on 1 status kv --check --strict &&
-		refuses 0 "systemctl disable --now paxos@kv" on 1 status kv &&
+		refuses 0 "systemctl mask paxos@kv" on 1 status kv &&
 		on 1 status kv --check && px 1 wait kv ready && px 1 propose kv new &&
 		stop_node 2 && stop_node 3 && comes_true 10 on 1 status kv --strict &&
 		lacks "do:" on 1 status kv

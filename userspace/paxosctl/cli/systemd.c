@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Notifications to systemd. */
+/* Notifications to systemd, and what can be known of it without systemctl. */
+#include <limits.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -53,4 +56,14 @@ int64_t systemd_feed_watchdog_ms(void)
 		return -1;
 	systemd_notify("WATCHDOG=1");
 	return period_us / 3000 + 1;
+}
+
+/* A mask is a link to /dev/null. */
+bool systemd_masks_group(const char *group)
+{
+	char path[PATH_MAX];
+	struct stat status;
+
+	snprintf(path, sizeof(path), "/etc/systemd/system/paxos@%s.service", group);
+	return !stat(path, &status) && S_ISCHR(status.st_mode);
 }

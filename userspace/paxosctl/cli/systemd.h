@@ -11,5 +11,10 @@ void systemd_notify(const char *state);
 bool systemd_started_this_process(void);
 /* Feeds the unit's watchdog, if that watches this process.  Returns when to repeat it, or -1. */
 int64_t systemd_feed_watchdog_ms(void);
+/* Is the unit of @group masked?  A recovery masks the units of the old nodes. */
+bool systemd_masks_group(const char *group);
+
+/* This takes the group's name three times. */
+#define MASKED_TEXT "paxos@%s is masked, as for an old node during a recovery, and starting it could continue a second log: run paxosctl join %s HOST once the group is recovered. Only if it was not recovered anywhere, run systemctl unmask paxos@%s"
 
 #endif

@@ -12,6 +12,7 @@
 #include <inttypes.h>
 #include <libgen.h>
 #include <poll.h>
+#include <signal.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -24,6 +25,7 @@
 #include "../group/member.h"
 #include "../group/profile.h"
 #include "../group/resolve.h"
+#include "../group/up.h"
 #include "../inspect/inspect.h"
 #include "../procedure/edit.h"
 #include "../procedure/node.h"
@@ -237,11 +239,24 @@ static int check_keys(const struct ipc_status *status, uint64_t listened_ms)
 		    stray->node, address_print(&stray->address, address), status->group);
 }
 
+/* A masked unit stays masked, so that a reboot does not start the old node again. */
+static int start_to_listen(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	int code = EXIT_DONE;
+
+	if (!recovery->running && unit_is_masked(conf)) {
+		step("start", "starting the node without its unit");
+		code = up_node(conf->path);
+	}
+	return code ?: node_start(conf, &recovery->status);
+}
+
 static int check_lost(struct recovery *recovery)
 {
 	const struct ipc_status *status = &recovery->status;
 	const struct conf *conf = &recovery->conf;
-	int listen_ms, code = node_start(conf, &recovery->status);
+	int listen_ms, code = start_to_listen(recovery);
 
 	if (code)
 		return code;
@@ -412,11 +427,10 @@ static int check_host(const struct conf *conf)
 	return code;
 }
 
-/* Makes every check.  After a refusal, a node that was started only to listen is stopped again. */
+/* Makes every check. */
 static int rehearse(struct recovery *recovery)
 {
 	const struct conf *conf = &recovery->conf;
-	bool was_running = recovery->running;
 	int code = choose_sources(recovery) ?: check_host(conf) ?: check_group(recovery);
 
 	if (!code && !recovery->request.force) {
@@ -426,19 +440,36 @@ static int rehearse(struct recovery *recovery)
 			find_access(recovery);
 	}
 	recovery->request.preview = true;
-	code = code ?: salvage_disks(recovery->args, recovery->request);
-	if (code && recovery->running && !was_running && !node_stop(conf))
+	return code ?: salvage_disks(recovery->args, recovery->request);
+}
+
+/* A node that was started only to listen is stopped again, also after a refusal or Ctrl-C. */
+static int rehearse_and_stop(struct recovery *recovery)
+{
+	const struct conf *conf = &recovery->conf;
+	bool may_start = !recovery->running && recovery->request.force;
+	sigset_t deferred, before;
+	int code;
+
+	sigemptyset(&deferred);
+	sigaddset(&deferred, SIGHUP);
+	sigaddset(&deferred, SIGINT);
+	sigaddset(&deferred, SIGTERM);
+	sigprocmask(SIG_BLOCK, may_start ? &deferred : NULL, &before);
+	code = rehearse(recovery);
+	if (!code && recovery->running)
+		code = node_stop(conf);
+	else if (may_start && recovery->running && !node_stop(conf))
 		unit_stop(conf);
+	sigprocmask(SIG_SETMASK, &before, NULL);
 	return code;
 }
 
 static int salvage(struct recovery *recovery)
 {
 	struct salvage_request *request = &recovery->request;
-	int code = rehearse(recovery);
+	int code = rehearse_and_stop(recovery);
 
-	if (!code && recovery->running)
-		code = node_stop(&recovery->conf);
 	if (code)
 		return code;
 	step("salvage", "making %s the only member of a new cluster", recovery->path);
@@ -592,6 +623,8 @@ static int report(const struct recovery *recovery)
 			printf("do: start the application and check its data; keep any snapshot beyond slot %"
 			       PRIu64 ", because the log may lack its values\n", identical);
 		}
+		printf("do: on every other old host, keep the old node from starting: systemctl stop paxos@%s && systemctl mask paxos@%s\n",
+		       conf->group, conf->group);
 		puts("do: let any other survivors join as new nodes, then rotate the key, and then add new hosts");
 	}
 	return step_finish(result, "group %s: node %u is the only voter of cluster %s, whose log equals the old one through slot %"
@@ -613,8 +646,11 @@ static int recover(struct recovery *recovery)
 	code = done ? check_same_sources(recovery) : salvage(recovery);
 	if (!code && done && !device_same(recovery->path, conf->device))
 		code = adopt(recovery);
-	code = code ?: configure(recovery) ?: node_start(conf, &recovery->status) ?:
-	       node_wait(conf, "voter") ?: record_address(recovery);
+	code = code ?: configure(recovery);
+	if (!code && recovery->request.force)
+		code = unit_unmask(conf);
+	code = code ?: node_start(conf, &recovery->status) ?: node_wait(conf, "voter") ?:
+	       record_address(recovery);
 	/* Survivors that run this command at the same time all pass the first check. */
 	if (!code && recovery->has_company)
 		code = check_no_rival(recovery, recovery->status.cluster);

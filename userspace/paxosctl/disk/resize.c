@@ -18,6 +18,7 @@
 #include "../procedure/edit.h"
 #include "../procedure/node.h"
 #include "../procedure/step.h"
+#include "../procedure/unit.h"
 #include "backing.h"
 #include "copy.h"
 #include "dormant.h"
@@ -394,7 +395,8 @@ static int resize_run(const struct args *args)
 	       edit_lock(conf->path, &lock);
 	if (!code) {
 		/* Another command may have changed the file while it had the lock. */
-		code = conf_read(args->word[0], conf) ?: change_and_start(resize);
+		code = conf_read(args->word[0], conf) ?: unit_refuse_masked(conf) ?:
+		       change_and_start(resize);
 		close(lock);
 	}
 	free(resize->from.live);

@@ -142,6 +142,18 @@ static int inherit_access(struct host *host, const struct paxos_profile *old)
 		    host->conf.group, from->gid);
 }
 
+/* A profile has no retain, and a tie-breaker's usually differs from the servers'. */
+static void warn_of_retain(const struct host *host)
+{
+	const struct ipc_group_add *add = &host->conf.add;
+	char text[24];
+
+	if (!host->retain && !log_is_reserved(add) && (add->retain || host->tie_breaker))
+		warning("the group does not know the old member's retain, so this node gets retain = %s: if it had another, correct %s, and reload the node",
+			add->retain ? setting_text(SETTING(retain), add, text, sizeof(text)) : "off",
+			host->conf.path);
+}
+
 int host_inherit(struct host *host, uint16_t predecessor, enum succession how)
 {
 	const struct paxos_profile *old = profile_of(host->roster.profile, predecessor);
@@ -159,5 +171,7 @@ int host_inherit(struct host *host, uint16_t predecessor, enum succession how)
 	code = code ?: apply_leader(host);
 	if (!code && (blank || host->server || (host->keeps_role && old && profile_gid(old))))
 		code = inherit_access(host, old);
+	if (!code && predecessor && !host->configured)
+		warn_of_retain(host);
 	return code ?: host_apply_role(host, true);
 }

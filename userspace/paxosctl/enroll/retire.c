@@ -240,14 +240,6 @@ static int check_writable(const struct retirement *job)
 	return code;
 }
 
-static bool is_listed(const struct retirement *job)
-{
-	for (unsigned int i = 0; i < job->roster.members; i++)
-		if (job->roster.member[i].node == job->own.node)
-			return true;
-	return false;
-}
-
 /* The steps destroy the evidence of a removal, so a marker keeps it for a repetition. */
 static int check_removed(const struct retirement *job)
 {
@@ -257,6 +249,8 @@ static int check_removed(const struct retirement *job)
 	const char *group = job->conf.group;
 	char loss[PAXOS_DEVICE_PATH_MAX + 128] = "its configuration";
 	uint16_t node = job->own.node;
+	const struct roster_member *member = answered ? roster_find(&job->roster, node) : NULL;
+	char address[ADDRESS_TEXT_MAX];
 	struct marker marker;
 
 	marker_removed(&marker, job->own.cluster, node);
@@ -269,7 +263,11 @@ static int check_removed(const struct retirement *job)
 		snprintf(loss, sizeof(loss),
 			 "its vote and its log on %s, with any values that no other disk has",
 			 job->conf.device);
-	if (answered && is_listed(job))
+	/* A clone and a member behind NAT look the same from here. */
+	if (member && member->first.family && !address_is_local(&member->first))
+		return fail(EXIT_REFUSED, "node %u of group %s is at %s, which is not an address of this host. If this host is a copy of that one, such as a cloned VM, do not remove the member: add --force, which erases only the copy. If it is the member itself, retiring it loses %s: first remove it; see paxosctl member remove",
+			    node, group, address_print(&member->first, address), loss);
+	if (member)
 		return fail(EXIT_REFUSED, "node %u is a member of group %s, and retiring it loses %s: first run paxosctl member remove %s %u on a member. Only to give up the whole group, add --force",
 			    node, group, loss, group, node);
 	return fail(EXIT_REFUSED, "no member with a quorum confirms that this host's node was removed from group %s, and retiring it loses %s: check paxosctl member list %s on a member. To accept the loss, add --force",
@@ -316,6 +314,12 @@ static int remove_key(struct retirement *job, int index)
 	return file_remove(path);
 }
 
+/* Nothing is left that the unit could start, and a later group of this name needs it. */
+static int lift_mask(const struct conf *conf)
+{
+	return unit_is_masked(conf) ? unit_unmask(conf) ?: unit_disable(conf) : EXIT_DONE;
+}
+
 static int remove_file(const struct retirement *job)
 {
 	struct marker marker;
@@ -347,7 +351,7 @@ static int retire_configured(struct retirement *job, const char *name, bool forc
 	if (!code && !force)
 		code = check_removed(job);
 	return code ?: stop(job) ?: erase(job) ?: remove_key(job, 1) ?: remove_key(job, 0) ?:
-	       remove_file(job) ?:
+	       lift_mask(&job->conf) ?: remove_file(job) ?:
 	       step_finish(result(job), "group %s: retired from this host", job->conf.group);
 }
 

@@ -6,6 +6,7 @@
  * leaves a node's disk with a file that describes another node.
  */
 #include <endian.h>
+#include <grp.h>
 #include <inttypes.h>
 #include <libgen.h>
 #include <stdio.h>
@@ -88,7 +89,21 @@ static int erase(struct host *host, const char *why)
 	return code;
 }
 
-static void write_settings(FILE *file, const struct ipc_group_add *add)
+/* The file may be copied to a host where the number belongs to another Unix group. */
+static const char *gid_name(const struct host *host)
+{
+	static char name[LOGIN_NAME_MAX];
+	const struct group *group = getgrgid(host->conf.add.gid);
+	uint64_t number;
+
+	if (!group || (host->gid && parse_u64(host->gid, 0, UINT32_MAX, &number)))
+		return NULL;
+	snprintf(name, sizeof(name), "%s", group->gr_name);
+	group = getgrnam(name);
+	return group && group->gr_gid == host->conf.add.gid && conf_quote_for(name) ? name : NULL;
+}
+
+static void write_settings(FILE *file, const struct ipc_group_add *add, const char *gid)
 {
 	static const struct ipc_group_add none;
 	char text[4 * PATH_MAX], unset[16];
@@ -98,7 +113,8 @@ static void write_settings(FILE *file, const struct ipc_group_add *add)
 		if (group_settings[i].format &&
 		    strcmp(setting_text(i, add, text, sizeof(text)),
 			   setting_text(i, &none, unset, sizeof(unset))))
-			conf_write_setting(file, setting_key(i), text);
+			conf_write_setting(file, setting_key(i),
+					   i == SETTING(gid) && gid ? gid : text);
 }
 
 /* The port is always written, because releases before this one require it. */
@@ -144,7 +160,7 @@ static char *conf_text(const struct host *host, const struct layout *layout,
 	add.role = 0;
 	add.node = layout->node;
 	memcpy(add.cluster, layout->cluster, sizeof(add.cluster));
-	write_settings(file, &add);
+	write_settings(file, &add, gid_name(host));
 	write_peer(file, add.node, &host->own);
 	for (const struct conf_peer *at = peer; at < peer + peers; at++)
 		if (at->node != add.node && at->address.family &&
@@ -271,7 +287,8 @@ static int check_and_stop(struct host *host, const struct conf *parsed, const ch
 			  bool running, uint64_t *size)
 {
 	struct ipc_status status;
-	int code = (why ? host_check_erase(host, why) : check_kept_disk(host)) ?:
+	int code = (why ? host_check_erase(host, why) :
+			  check_kept_disk(host) ?: unit_refuse_masked(&host->conf)) ?:
 		   group_check_module(host->ipc, &parsed->add);
 
 	if (!code && running)
@@ -302,7 +319,7 @@ int host_set_up(struct host *host, const struct layout *layout, const struct con
 		code = erase(host, why);
 	code = code ?: write_file(host, layout, text);
 	if (!code && why)
-		code = format(host, layout, overwrite, size);
+		code = unit_unmask(&host->conf) ?: format(host, layout, overwrite, size);
 	else if (!code && running)
 		code = node_start(&host->conf, &status);
 	free(parsed);
@@ -314,7 +331,7 @@ int host_set_up(struct host *host, const struct layout *layout, const struct con
 int host_start(struct host *host, struct ipc_status *status)
 {
 	struct up *up = must(malloc(sizeof(*up)));
-	int error, code = up_open(up, host->conf.path, false);
+	int error, code = up_open(up, host->conf.path, false) ?: unit_refuse_masked(&host->conf);
 
 	if (!code && (!up->running || up_is_incomplete(up))) {
 		step("start", "starting node %u", host->disk.node);

@@ -2,7 +2,7 @@
 /*
  * Follows peers whose host names resolve late, or move to another address.
  *
- * Reachable peers are left alone, so a wrong DNS record cannot break a working link, and
+ * Peers that work are left alone, so a wrong DNS record cannot break a working link, and
  * a healthy group causes no DNS traffic.
  */
 #include <stdio.h>
@@ -36,11 +36,12 @@ static void reread(struct refresh *refresh)
 	memcpy(conf->peer, fresh.peer, sizeof(conf->peer));
 }
 
+/* A peer that has a new address is still heard, but receives nothing: it cannot vote, and lags. */
 static bool is_reachable(const struct ipc_status *status, uint16_t node)
 {
-	for (unsigned int i = 0; i < status->peers; i++)
-		if (status->peer[i].node == node)
-			return peer_is_up(&status->peer[i]);
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->node == node)
+			return at->voter ? at->can_vote : at->health == PAXOS_HEALTH_OK;
 	return false;
 }
 

@@ -110,7 +110,7 @@ static bool loses_peer(const struct conf *conf, const struct ipc_status *status,
 		return false;
 	if (!listed)
 		return peer->recorded.family || has_first_members(status);
-	return !listed->error && !address_equal(&listed->address, &peer->first) &&
+	return !address_equal(&listed->address, &peer->first) &&
 	       !address_equal(&listed->address, &peer->address) &&
 	       !address_equal(&listed->second, &peer->address);
 }
@@ -123,7 +123,7 @@ static int check_peers(const struct conf *conf, const struct ipc_status *status)
 		if (at->voter && peer_is_up(at) && loses_peer(conf, status, at) &&
 		    ++lost + quorum_need(status) > status->voters)
 			return conf_fail(conf, EXIT_REFUSED, 0,
-					 "the addresses of too many voters are missing or changed; see paxosctl config diff");
+					 "the addresses of too many voters are missing, changed or do not resolve; see paxosctl config diff");
 	return EXIT_DONE;
 }
 

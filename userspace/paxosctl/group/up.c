@@ -25,6 +25,7 @@
 #include "reload.h"
 #include "restart.h"
 #include "stay.h"
+#include "../cli/systemd.h"
 #include "../cli/text.h"
 #include "up.h"
 
@@ -318,6 +319,9 @@ static int bring_up(struct up *up, bool apply, bool force)
 		return code;
 	}
 	up->too_early |= !up->running && address_is_absent(&up->conf.add.listen);
+	if (!up->running && systemd_masks_group(up->conf.group))
+		warning("paxos@%s is masked: if the group was recovered on another host, this node can continue a second log, so run paxosctl down %s",
+			up->conf.group, up->conf.group);
 	if (!up->running)
 		code = check_disk(&up->conf) ?: up_start(up);
 	else

@@ -56,6 +56,10 @@ int node_stop(const struct conf *conf)
 
 static int launch(const struct conf *conf)
 {
+	int code = unit_refuse_masked(conf);
+
+	if (code)
+		return code;
 	step("start", "starting the node");
 	return unit_exists(conf) ? unit_restart(conf) : up_node(conf->path);
 }

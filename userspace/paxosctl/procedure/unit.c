@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
+#include "../cli/systemd.h"
 #include "step.h"
 #include "unit.h"
 
@@ -64,7 +65,19 @@ bool unit_exists(const struct conf *conf)
 	snprintf(standard, sizeof(standard), CONF_FOLDER "/%s.conf", conf->group);
 	return !access("/run/systemd/system", F_OK) && device_same(standard, conf->path) &&
 	       device_same("/proc/self/ns/net", "/proc/1/ns/net") &&
-	       systemctl("--quiet", "cat", conf);
+	       (systemd_masks_group(conf->group) || systemctl("--quiet", "cat", conf));
+}
+
+bool unit_is_masked(const struct conf *conf)
+{
+	return systemd_masks_group(conf->group) && unit_exists(conf);
+}
+
+int unit_refuse_masked(const struct conf *conf)
+{
+	if (!unit_is_masked(conf))
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, MASKED_TEXT, conf->group, conf->group, conf->group);
 }
 
 static int require(const char *option, const char *verb, const struct conf *conf)
@@ -84,6 +97,18 @@ static void sync_links(void)
 		return;
 	syncfs(fd);
 	close(fd);
+}
+
+int unit_unmask(const struct conf *conf)
+{
+	int code;
+
+	if (!unit_is_masked(conf))
+		return EXIT_DONE;
+	step("unmask", "allowing paxos@%s to start again", conf->group);
+	code = require("--quiet", "unmask", conf);
+	sync_links();
+	return code;
 }
 
 int unit_enable(const struct conf *conf)
@@ -114,7 +139,7 @@ int unit_disable(const struct conf *conf)
 {
 	int code;
 
-	if (!unit_exists(conf))
+	if (!unit_exists(conf) || unit_is_masked(conf))
 		return EXIT_DONE;
 	step("disable", "stopping paxos@%s, and removing it from the boot", conf->group);
 	code = require("--quiet", "stop", conf) ?: require("--quiet", "disable", conf);

@@ -21,6 +21,7 @@
 #include "../cli/output.h"
 #include "../group/hostname.h"
 #include "../group/peers.h"
+#include "../cli/systemd.h"
 #include "../cli/text.h"
 #include "../log/claim.h"
 #include "../log/upgrade.h"
@@ -515,22 +516,33 @@ static int check(const struct ipc_status *list, unsigned int count, bool strict)
 	return code;
 }
 
-#define STOPPED_TEXT "%s configures it, but it is not running: run systemctl start paxos@%s, or paxosctl up %s"
+#define STOPPED_TEXT_MAX (PATH_MAX + 512)
+
+static const char *stopped_text(const char *group, const char *path, char text[STOPPED_TEXT_MAX])
+{
+	if (systemd_masks_group(group))
+		snprintf(text, STOPPED_TEXT_MAX, "%s configures it, but " MASKED_TEXT, path, group,
+			 group, group);
+	else
+		snprintf(text, STOPPED_TEXT_MAX, "%s configures it, but it is not running: run systemctl start paxos@%s, or paxosctl up %s",
+			 path, group, group);
+	return text;
+}
 
 static int fail_status(struct ipc *ipc, int error, const char *group)
 {
-	char path[PATH_MAX];
+	char path[PATH_MAX], text[STOPPED_TEXT_MAX];
 
 	snprintf(path, sizeof(path), CONF_FOLDER "/%s.conf", group);
 	if (error != -ENOENT || access(path, F_OK))
 		return ipc_fail(ipc, error);
-	return fail(EXIT_MISSING, "no group %s here: " STOPPED_TEXT, group, path, group, group);
+	return fail(EXIT_MISSING, "no group %s here: %s", group, stopped_text(group, path, text));
 }
 
 /* Names the groups that have a file but are not in @list.  For a check, each is an error. */
 static int report_stopped(const struct ipc_status *list, unsigned int count, bool checks)
 {
-	char group[PAXOS_NAME_MAX + 1];
+	char group[PAXOS_NAME_MAX + 1], text[STOPPED_TEXT_MAX];
 	int code = EXIT_DONE;
 	glob_t files;
 
@@ -542,10 +554,10 @@ static int report_stopped(const struct ipc_status *list, unsigned int count, boo
 		for (unsigned int i = 0; stopped && i < count; i++)
 			stopped = strcmp(list[i].group, group);
 		if (stopped && checks)
-			code = fail(EXIT_MISSING, "group %s: " STOPPED_TEXT, group, *path, group,
-				    group);
+			code = fail(EXIT_MISSING, "group %s: %s", group,
+				    stopped_text(group, *path, text));
 		else if (stopped)
-			output_line("group %s: " STOPPED_TEXT, group, *path, group, group);
+			output_line("group %s: %s", group, stopped_text(group, *path, text));
 	}
 	globfree(&files);
 	return code;
