@@ -12,6 +12,7 @@
 
 #include "cluster.h"
 #include "disk/layout.h"
+#include "procedure/file.h"
 
 struct letter {
 	struct letter *next;

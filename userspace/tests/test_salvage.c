@@ -21,6 +21,7 @@
 #include "disk/merge.h"
 #include "disk/rescue.h"
 #include "line.h"
+#include "procedure/file.h"
 #include "tap.h"
 
 #define COMBINATIONS	12

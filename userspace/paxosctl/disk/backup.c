@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "../application/application.h"
-#include "../cli/queued.h"
 #include "../procedure/file.h"
 #include "../procedure/step.h"
+#include "../status/queued.h"
 #include "backing.h"
 #include "copy.h"
 #include "dormant.h"

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "../inspect/reader.h"
+#include "../procedure/file.h"
 #include "copy.h"
 #include "layout.h"
 

@@ -68,7 +68,5 @@ int stamp_rest(int fd, const struct layout *layout, uint64_t kept, struct progre
 int layout_write(int fd, const struct layout *layout, struct progress *progress);
 
 void super_build(struct paxos_super *super, const struct layout *layout, unsigned int copy);
-/* Writes all of @bytes; 0 or a negative errno. */
-int write_at(int fd, const void *bytes, size_t length, uint64_t offset);
 
 #endif

@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include <uuid/uuid.h>
 
+#include "../procedure/file.h"
 #include "backing.h"
 #include "durability.h"
 #include "layout.h"

@@ -20,6 +20,7 @@
 #include <unistd.h>
 
 #include "../core.h"
+#include "../procedure/file.h"
 #include "layout.h"
 #include "signature.h"
 

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "../core.h"
+#include "../procedure/file.h"
 #include "layout.h"
 
 uint64_t layout_ring_size(uint64_t device_size)
@@ -22,22 +23,6 @@ uint64_t layout_ring_size(uint64_t device_size)
 		return 0;
 	whole -= PAXOS_RING_OFFSET + PAXOS_RING_TAIL;
 	return whole < PAXOS_RING_LIMIT ? whole : PAXOS_RING_LIMIT - PAXOS_BLOCK_SIZE;
-}
-
-int write_at(int fd, const void *bytes, size_t length, uint64_t offset)
-{
-	while (length) {
-		ssize_t written = pwrite(fd, bytes, length, offset);
-
-		if (written < 0 && errno == EINTR)
-			continue;
-		if (written <= 0)
-			return written ? -errno : -EIO;
-		bytes = (const char *)bytes + written;
-		length -= written;
-		offset += written;
-	}
-	return 0;
 }
 
 static void add_member(struct paxos_super *super, const struct layout *layout, uint16_t node,

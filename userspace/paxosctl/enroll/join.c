@@ -17,7 +17,6 @@
 #include <unistd.h>
 
 #include "../cli/node.h"
-#include "../cli/queued.h"
 #include "../cli/text.h"
 #include "../commands.h"
 #include "../group/keyfile.h"
@@ -25,6 +24,7 @@
 #include "../group/member.h"
 #include "../procedure/step.h"
 #include "../procedure/unit.h"
+#include "../status/queued.h"
 #include "../status/wait.h"
 #include "plan.h"
 

@@ -15,6 +15,7 @@
 #include "../application/application.h"
 #include "../application/guard.h"
 #include "../commands.h"
+#include "../status/queued.h"
 #include "candidate.h"
 #include "goal.h"
 #include "hostname.h"
@@ -22,7 +23,6 @@
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "peers.h"
-#include "../cli/queued.h"
 #include "resolve.h"
 #include "../cli/text.h"
 

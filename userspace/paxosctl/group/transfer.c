@@ -6,7 +6,7 @@
 
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../cli/queued.h"
+#include "../status/queued.h"
 
 static int leader_transfer_run(const struct args *args)
 {

@@ -12,7 +12,7 @@
 #include "../application/guard.h"
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../cli/queued.h"
+#include "../status/queued.h"
 #include "../status/verdict.h"
 #include "claim.h"
 

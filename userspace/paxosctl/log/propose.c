@@ -13,11 +13,11 @@
 #include <unistd.h>
 
 #include "../commands.h"
+#include "../status/queued.h"
 #include "interrupt.h"
 #include "outcome.h"
 #include "../cli/output.h"
 #include "pipeline.h"
-#include "../cli/queued.h"
 #include "../cli/text.h"
 #include "stream.h"
 

@@ -11,7 +11,7 @@
 #include "../application/guard.h"
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../cli/queued.h"
+#include "../status/queued.h"
 #include "claim.h"
 
 static int slot_words(const struct args *args, uint64_t *slot)

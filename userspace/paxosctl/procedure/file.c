@@ -15,10 +15,25 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "../disk/layout.h"
 #include "file.h"
 
 #define DESCRIPTORS "/proc/self/fd"
+
+int write_at(int fd, const void *bytes, size_t length, uint64_t offset)
+{
+	while (length) {
+		ssize_t written = pwrite(fd, bytes, length, offset);
+
+		if (written < 0 && errno == EINTR)
+			continue;
+		if (written <= 0)
+			return written ? -errno : -EIO;
+		bytes = (const char *)bytes + written;
+		length -= written;
+		offset += written;
+	}
+	return 0;
+}
 
 static int open_named(struct target *target)
 {

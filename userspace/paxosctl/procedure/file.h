@@ -5,6 +5,10 @@
 
 #include <limits.h>
 #include <stddef.h>
+#include <stdint.h>
+
+/* Writes all of @bytes.  Returns 0 or a negative errno. */
+int write_at(int fd, const void *bytes, size_t length, uint64_t offset);
 
 /* These return an exit status; the error has been printed. */
 

@@ -23,6 +23,7 @@
 #include "../disk/layout.h"
 #include "../group/keyfile.h"
 #include "../group/marker.h"
+#include "../procedure/file.h"
 #include "plan.h"
 
 #define PLAN_FILE "sandbox.json"

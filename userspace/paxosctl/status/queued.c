@@ -9,9 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../status/verdict.h"
-#include "output.h"
+#include "../cli/output.h"
 #include "queued.h"
+#include "verdict.h"
 
 #define GRACE_MS 5000		/* beyond the timeout, for the kernel's answer */
 #define MEANWHILE_MS 200
