@@ -120,8 +120,8 @@ dkms-remove:
 # The tarball has everything that building, installing and packaging need, but no tests.
 dist_files = $(sources) LICENSE include/netlink/generate.py \
 	$(shell find kmod include userspace -name '*.md' ! -path '*/build/*') \
-	$(wildcard $(addprefix userspace/, lib/LICENSE python/LICENSE python/pyproject.toml \
-	screens/*.txt)) $(shell find userspace/packaging -type f ! -name '.*' ! -name '*~')
+	$(wildcard $(addprefix userspace/, lib/LICENSE python/LICENSE python/pyproject.toml)) \
+	$(shell find userspace/packaging -type f ! -name '.*' ! -name '*~')
 
 dist:
 	@userspace/packaging/dist $(VERSION) $(OUT) $(dist_files)

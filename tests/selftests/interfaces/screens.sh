@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# What paxosctl top and monitor show on a terminal, which is tmux's. Those that are in
-# userspace/screens are printed as comments: see tests/system/screens.
+# What paxosctl top and monitor show on a terminal, which is tmux's.
 
 export LC_ALL=C.UTF-8
 glyphs='▁▂▃▄▅▆▇█'
@@ -24,11 +23,6 @@ screen() { tm capture-pane -p; }
 
 shows() { screen | grep -E -- "$1" || { screen; return 1; }; } # regular expression
 comes() { comes_true 60 shows "$1"; }
-
-# As it is now, without what is empty below.
-keep() { screen | sed -e :a -e '/^\n*$/{$d;N;ba' -e '}' >"/tmp/screen-$1"; } # name
-
-print_screen() { sed "s/^/# screen $1: /" "/tmp/screen-$1"; }
 
 # A proposal now and then, so that there is something to see.
 load_on() {
@@ -139,7 +133,6 @@ ok "screens: a terminal" terminal_up
 ok "top: slots a second, latencies, journal" top_shows_figures
 ok "top: each node, its role, the leader and its ballot" top_shows_nodes
 ok "top: in colors" top_is_colored
-keep top
 ok "top: other sizes" another_size
 ok "top: help, pause" help_and_pause
 ok "top: a peer that leaves, and is back" peer_leaves
@@ -149,11 +142,8 @@ ok "top: q leaves the terminal as it was" quit
 ok "top: ASCII, no colors" plain
 ok "top: a terminal that is not known" no_terminal
 ok "monitor: events, as they come" monitor_shows_events
-keep monitor
 ok "monitor: ends" monitor_ends
 ok "screens: stop" stop_cluster 3
 ok "top: the module leaves, and is back" module_leaves
 tm kill-server
-print_screen top
-print_screen monitor
 unset LC_ALL
