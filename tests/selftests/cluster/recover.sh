@@ -104,8 +104,16 @@ tie_breaker_gets_gid() {
 		recover 3 --force && is 4322 field 3 gid && is true field 3 gid_snapshots
 }
 
+retain_after_recovery() { # expected, a further line for the file of a node that never leads
+	new_group --tie-breaker 10.1.0.3 && is_well 3 && wipe 1 && wipe 2 && stop_node 3 &&
+		sed -i -e '1a retain = 1000' -e "1a $2" "$(conf 3)" &&
+		recover 3 --force && is "$1" eval "grep -c ^retain $(conf 3) || true"
+}
+
 begin "recover on a tie-breaker"
 ok "it gives the application's Unix group access" tie_breaker_gets_gid
+ok "it removes the tie-breaker's retain" retain_after_recovery 0 '# no gid'
+ok "a server that never leads keeps its retain" retain_after_recovery 1 'gid = recovered'
 sed -i /^recovered:/d /etc/group
 
 # From now on, that host's own name resolves as on Debian.

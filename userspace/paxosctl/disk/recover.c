@@ -385,9 +385,12 @@ static void warn_of_applications(const struct conf *conf)
 		warning("the application's files may have values that the recovered log lacks: first copy them on every host");
 }
 
-static bool is_tie_breaker(const struct recovery *recovery)
+static bool was_tie_breaker(const struct recovery *recovery)
 {
-	return recovery->conf.add.never_lead || recovery->own.never_lead;
+	const struct ipc_group_add *add = &recovery->conf.add;
+	const struct conf_peer *own = &recovery->own;
+
+	return is_tie_breaker(own->leader_line ? own->never_lead : add->never_lead, add->shared);
 }
 
 /*
@@ -398,7 +401,7 @@ static const struct paxos_profile *find_access(const struct recovery *recovery)
 {
 	const struct paxos_profile *server;
 
-	if (!is_tie_breaker(recovery) || recovery->conf.add.shared || !recovery->seen.readable)
+	if (!was_tie_breaker(recovery) || !recovery->seen.readable)
 		return NULL;
 	server = profile_common_access(recovery->seen.super->profile);
 	if (!server || getgrnam(server->gid))
@@ -435,7 +438,7 @@ static int rehearse(struct recovery *recovery)
 
 	if (!code && !recovery->request.force) {
 		warn_of_applications(conf);
-		if (recovery->has_own && is_tie_breaker(recovery) &&
+		if (recovery->has_own && was_tie_breaker(recovery) &&
 		    !examine(&recovery->seen, conf->device))
 			find_access(recovery);
 	}
@@ -554,7 +557,7 @@ static int configure(struct recovery *recovery)
 	if (server && server->flags & PAXOS_PROFILE_SNAPSHOTS)
 		edit.value[SETTING(gid_snapshots)] = "yes";
 	/* A tie-breaker needed no slots for an application, and hosts that join copy its retain. */
-	if (conf->add.retain && is_tie_breaker(recovery)) {
+	if (conf->add.retain && was_tie_breaker(recovery)) {
 		warning("removing the tie-breaker's retain = %" PRIu64 ": set it again only if the servers had it too",
 			conf->add.retain);
 		edit.value[SETTING(retain)] = "";

@@ -20,6 +20,7 @@
 #include "../group/groups.h"
 #include "../group/keyrotate.h"
 #include "../group/marker.h"
+#include "../group/profile.h"
 #include "../group/up.h"
 #include "../inspect/inspect.h"
 #include "../procedure/edit.h"
@@ -273,7 +274,9 @@ const char *host_service(const struct host *host)
 {
 	const struct ipc_group_add *add = &host->conf.add;
 
-	return host->tie_breaker || (add->never_lead && !add->shared) ? NULL : host->service;
+	if (host->tie_breaker || is_tie_breaker(add->never_lead, add->shared))
+		return NULL;
+	return host->service;
 }
 
 /* A package may have started the service before it was configured for the group. */

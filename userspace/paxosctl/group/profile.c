@@ -17,9 +17,15 @@ const struct paxos_profile *profile_of(const struct paxos_profile *list, uint16_
 	return at < 0 ? NULL : &list[at];
 }
 
+bool is_tie_breaker(bool never_leads, bool has_gid)
+{
+	return never_leads && !has_gid;
+}
+
 bool profile_is_tie_breaker(const struct paxos_profile *profile)
 {
-	return (profile->flags & (PAXOS_PROFILE_NEVER | PAXOS_PROFILE_GID)) == PAXOS_PROFILE_NEVER;
+	return is_tie_breaker(profile->flags & PAXOS_PROFILE_NEVER,
+			      profile->flags & PAXOS_PROFILE_GID);
 }
 
 const char *profile_gid(const struct paxos_profile *profile)

@@ -9,6 +9,8 @@
 
 /* NULL if the profile of @node is unknown. */
 const struct paxos_profile *profile_of(const struct paxos_profile *list, uint16_t node);
+/* A tie-breaker runs no application.  A server may be barred from leading too, but has a gid. */
+bool is_tie_breaker(bool never_leads, bool has_gid);
 bool profile_is_tie_breaker(const struct paxos_profile *profile);
 /* The name or number of its gid; NULL if it has none, or that is unknown. */
 const char *profile_gid(const struct paxos_profile *profile);
