@@ -349,7 +349,11 @@ int device_erase(const char *path)
 	if (!lstat(path, &status) && S_ISREG(status.st_mode)) {
 		code = file_remove(path);
 	} else {
-		error = super_wipe(fd, &layout);
+		/* A file behind a link stays, and must be blank for the next format. */
+		if (backing_is_file(path))
+			error = ftruncate(fd, 0) || fsync(fd) ? -errno : 0;
+		else
+			error = super_wipe(fd, &layout);
 		if (error)
 			code = fail(EXIT_REFUSED, "cannot write %s: %s", path, strerror(-error));
 	}

@@ -55,6 +55,9 @@ static int find_own(struct host *host)
 	for (const struct conf_peer *at = list->peer; at < list->peer + list->peers; at++)
 		if ((find_listed(list, at) ?: at) != at)
 			return fail(EXIT_USAGE, "host %u of the list is a repetition", at->node);
+	if (host->tie_breaker_host && !conf_has_port(host->tie_breaker_host) &&
+	    !find_listed(list, &named))
+		host_set_port(&named, list->peer->port ?: ntohs(list->peer->address.v4.sin_port));
 	if (host->tie_breaker_host && (!find_listed(list, &named) || list->peers < 2))
 		return fail(EXIT_USAGE, "--tie-breaker must be one of several listed hosts");
 	if (!own)

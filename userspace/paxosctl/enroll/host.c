@@ -40,16 +40,23 @@ int host_parse(const char *text, struct conf_peer *peer)
 	return code;
 }
 
+void host_set_port(struct conf_peer *peer, in_port_t port)
+{
+	if (peer->host[0])
+		peer->port = port;
+	else
+		peer->address.v4.sin_port = htons(port);
+}
+
 static int parse_hosts(struct host *host, const struct args *args)
 {
 	struct conf *list = &host->list;
-	char room[ADDRESS_INPUT_MAX];
 	int code = EXIT_DONE;
 
 	strcpy(list->path, "the list of hosts");
 	for (int i = 1; !code && i < args->count; i++) {
 		list->peer[list->peers].node = i;
-		host->has_port |= address_with_port(args->word[i], room) != room;
+		host->has_port |= conf_has_port(args->word[i]);
 		code = host_parse(args->word[i], &list->peer[list->peers++]);
 	}
 	if (!code && host->address)
@@ -265,6 +272,11 @@ int host_find_addresses(struct host *host)
 	struct conf_peer *own = &host->own;
 	in_port_t port = own->port ?: ntohs(roster->sponsor.v4.sin_port);
 
+	/* A rebuilt host's address need not be the one that it sends from. */
+	for (member = roster->member; member < end && !own->address.family; member++)
+		if (!member->answers && ntohs(member->first.v4.sin_port) == port &&
+		    address_is_local(&member->first))
+			own->address = member->first;
 	for (member = roster->member; member < end && !own->address.family; member++)
 		own->address = host_route_to(&member->first, port);
 	if (!own->address.family)

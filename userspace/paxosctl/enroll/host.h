@@ -45,6 +45,9 @@ struct host {
 
 bool host_parse_kind(struct value *value);
 
+/* Changes the port of a @peer from host_parse(). */
+void host_set_port(struct conf_peer *peer, in_port_t port);
+
 /* Runs a command whose arguments are a group and @least to @most hosts. */
 int host_run(const struct args *args, int least, int most, int (*run)(struct host *host));
 

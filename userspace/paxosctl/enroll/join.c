@@ -192,7 +192,7 @@ static int fail_to_add(const struct host *host, int code)
 		    le16toh(answer->sponsor), host->disk.node,
 		    address_print(&host->own.address, address),
 		    le16toh(answer->failed) == host->disk.node ? answer->error :
-		    "it is busy with another change; repeat this command");
+		    "it cannot reach this host there, or is busy with another change; check that this host's firewall admits that UDP port, and repeat this command");
 }
 
 /* Returns when the node is a member, or cannot become one. */

@@ -10,6 +10,16 @@
 #include "../group/resolve.h"
 #include "plan.h"
 
+/* The port that all members use, in host order; 0 if they differ. */
+static in_port_t common_port(const struct roster *roster)
+{
+	for (unsigned int i = 0; i < roster->members; i++)
+		if (roster->member[i].first.family &&
+		    roster->member[i].first.v4.sin_port != roster->sponsor.v4.sin_port)
+			return 0;
+	return ntohs(roster->sponsor.v4.sin_port);
+}
+
 /* Parses --replace into a node id or an address. */
 static int parse_replaced(const struct host *host, struct conf_peer *named)
 {
@@ -18,6 +28,8 @@ static int parse_replaced(const struct host *host, struct conf_peer *named)
 	if (!host->replace || parse_node(host->replace, &named->node))
 		return EXIT_DONE;
 	code = host_parse(host->replace, named);
+	if (!conf_has_port(host->replace) && common_port(&host->roster))
+		host_set_port(named, common_port(&host->roster));
 	if (code || !named->host[0])
 		return code;
 	resolve_for(named, &host->roster.sponsor);

@@ -12,6 +12,7 @@
 #include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../application/application.h"
@@ -305,11 +306,16 @@ static int erase(struct retirement *job)
 static int remove_key(struct retirement *job, int index)
 {
 	const char *path = job->conf.key_file[index];
+	char target[PATH_MAX];
+	struct stat status;
 
 	if (!backing_is_file(path))
 		return EXIT_DONE;
 	if (job->keep_key[index])
 		return keep(job, path, job->keep_key[index]);
+	/* The target may belong to a secret store. */
+	if (!lstat(path, &status) && S_ISLNK(status.st_mode) && realpath(path, target))
+		keep(job, target, "holds the key behind a link: delete it yourself");
 	step("key", "deleting %s", path);
 	return file_remove(path);
 }

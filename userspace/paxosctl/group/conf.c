@@ -231,6 +231,13 @@ bool conf_parse_address(const char *value, struct conf_peer *peer)
 						      parse_host(value, peer);
 }
 
+bool conf_has_port(const char *value)
+{
+	char room[ADDRESS_INPUT_MAX];
+
+	return address_with_port(value, room) != room;
+}
+
 bool conf_parse_second(const char *value, struct conf_peer *peer)
 {
 	char room[ADDRESS_INPUT_MAX];

@@ -102,6 +102,8 @@ bool conf_parse_address(const char *value, struct conf_peer *peer);
 bool conf_parse_second(const char *value, struct conf_peer *peer);
 /* As address_hint(), for those two. */
 const char *conf_address_hint(const char *value);
+/* False: those two would give @value the default port. */
+bool conf_has_port(const char *value);
 
 /* Is @file named GROUP.conf?  Its contents do not matter: a broken file keeps its group down. */
 bool conf_names_group(const char *file, char group[PAXOS_NAME_MAX + 1]);

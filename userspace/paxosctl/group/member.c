@@ -17,6 +17,7 @@
 #include "../commands.h"
 #include "../status/queued.h"
 #include "candidate.h"
+#include "conf.h"
 #include "goal.h"
 #include "hostname.h"
 #include "member.h"
@@ -297,6 +298,24 @@ static int member_change(const struct args *args, struct change *change)
 	return EXIT_DONE;
 }
 
+/* If all nodes of @group use one port, a node that moves is taken to keep it. */
+static int keep_port(const char *group, union address *address)
+{
+	struct ipc_status status;
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	if (!ipc)
+		return code;
+	if (ipc_status(ipc, group, &status) || !status.listen.family)
+		return EXIT_DONE;
+	for (const struct ipc_peer *at = status.peer; at < status.peer + status.peers; at++)
+		if (at->first.family && at->first.v4.sin_port != status.listen.v4.sin_port)
+			return EXIT_DONE;
+	address->v4.sin_port = status.listen.v4.sin_port;
+	return EXIT_DONE;
+}
+
 /* GROUP ID ADDR:PORT */
 static int change_with_address(const struct args *args, uint8_t op)
 {
@@ -307,6 +326,8 @@ static int change_with_address(const struct args *args, uint8_t op)
 		code = args_node(args, 1, &change.request.node);
 	if (!code)
 		code = resolve_argument(args, 2, &change.request.address);
+	if (!code && op == PAXOS_MEMBER_MOVE && !conf_has_port(args->word[2]))
+		code = keep_port(args->word[0], &change.request.address);
 	if (code)
 		return code;
 	change.watched = change.request.node;
