@@ -21,7 +21,7 @@ extern const struct command propose_command, learn_command, status_command, barr
 	peer_del_command, peer_list_command, help_command, completion_command;
 
 /* These print help, and return the exit status 0. */
-int help_overview(void);
+int help_overview(bool all);
 int help_describe(const struct command *command);
 
 /* The table of commands itself, for what is made of it; NULL: it has no entry @at. */

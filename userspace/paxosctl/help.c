@@ -74,10 +74,17 @@ static void print_options(const struct option_row *table, const char *force)
 		puts("\nA time may have a unit: ms, s, min, h or d.");
 }
 
-int help_overview(void)
+static bool is_manual(enum category category)
+{
+	return category == CATEGORY_STEPS || category == CATEGORY_MANUAL;
+}
+
+int help_overview(bool all)
 {
 	puts("Usage: paxosctl [OPTIONS] COMMAND ...");
 	for (enum category category = 0; category < CATEGORIES; category++) {
+		if (is_manual(category) && !all)
+			continue;
 		printf("\n%s:\n", headings[category]);
 		for (size_t i = 0; command_at(i); i++)
 			if (command_at(i)->category == category)
@@ -88,6 +95,8 @@ int help_overview(void)
 	puts("\nExit status: 0 done, 1 usage, 2 refused, 3 timed out (outcome unknown),\n"
 	     "4 no quorum, unhealthy or damaged, 5 not found, 6 no kernel module.\n\n"
 	     "Run paxosctl help COMMAND for its options and an example.");
+	if (!all)
+		puts("Run paxosctl help all to list the manual commands too.");
 	return 0;
 }
 

@@ -181,6 +181,8 @@ static int help_run(const struct args *args)
 
 	if (code)
 		return code;
+	if (args->count == 1 && !strcmp(args->word[0], "all"))
+		return help_overview(true);
 	for (size_t i = 0; args->count && i < COMMANDS; i++) {
 		const char *first = args->word[0], *name = commands[i]->name;
 		const char *second = args->count > 1 && is_noun(first) ? args->word[1] : NULL;
@@ -195,11 +197,11 @@ static int help_run(const struct args *args)
 	}
 	if (args->count && !found)
 		return unknown_command(args, args->word[0], args->word + 1);
-	return args->count ? EXIT_DONE : help_overview();
+	return args->count ? EXIT_DONE : help_overview(false);
 }
 
-COMMAND(help, "help", help_run, CATEGORY_HELP, "[COMMAND]", "list the commands, or explain one",
-	.example = "lock");
+COMMAND(help, "help", help_run, CATEGORY_HELP, "[COMMAND|all]",
+	"list the commands, or explain one", .example = "lock");
 
 /*
  * A command of one word may be the first of others too (leader): the one of these that is
@@ -291,7 +293,7 @@ int command_line(int argc, char **argv, bool in_batch)
 	if (args.version && !lacks_separator(&args))
 		return print_version();
 	if (args.help && !args.word)
-		return help_overview();
+		return help_overview(false);
 	if (args.help && !args.command)
 		return help_run(&(struct args) { .count = 1, .word = args.word });
 	if (args.help && !lacks_separator(&args))

@@ -56,7 +56,7 @@ in_all() { # wanted word...
 }
 
 commands() { # as the help has them
-	paxosctl --help | sed -n '1,/^Options/s/^  \([a-z -]*[a-z]\)  .*/\1/p'
+	paxosctl help all | sed -n '1,/^Options/s/^  \([a-z -]*[a-z]\)  .*/\1/p'
 }
 
 first_words() { commands | sed 's/ .*//' | sort -u | tr '\n' ' ' | sed 's/ $//'; }
@@ -105,5 +105,6 @@ ok "an option with its value in one word: zsh" proposes zsh "basic" paxosctl gro
 ok "an option with its value in one word: fish" \
 	proposes fish "--mode=basic" paxosctl group add kv --mode=b
 ok "a short option's value is not counted as a word" in_all "" paxosctl lock -w ''
+ok "the word of help" in_all "all" paxosctl help ''
 ok "shells" in_all "bash fish zsh" paxosctl completion ''
 finish

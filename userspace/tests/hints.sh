@@ -20,8 +20,10 @@ no_hint() { # typed...
 }
 
 manual_steps() {
-	"$tool" --help | sed -n '/^Manual steps/,/^$/p' | grep -cE '^  (init|config|salvage|member|key) '
+	"$tool" help all | sed -n '/^Manual steps/,/^$/p' | grep -cE '^  (init|config|salvage|member|key) '
 }
+
+only_in_help_all() { diff <("$tool" --help) <("$tool" help all) | grep -c '^>   [a-z]'; }
 
 keys_differ() {
 	local one two
@@ -78,7 +80,9 @@ ok "nor do second words" no_hint member kick kv 2
 ok "a first word alone: the second ones are named" \
 	refuses 1 "needs a subcommand: list, add, promote, remove, replace" "$tool" member
 ok "help ignores an argument of the command" refuses 0 'Usage: paxosctl status' "$tool" help status kv
-ok "the help lists the manual steps apart" is 9 manual_steps
+ok "help all lists the manual steps apart" is 9 manual_steps
+ok "--help omits the manual commands" is 16 only_in_help_all
+ok "and says where they are" refuses 0 "paxosctl help all" "$tool" --help
 ok "a mistyped option" refuses 1 'did you mean --json?' "$tool" status --jsno
 ok "a mistyped option of one command" \
 	refuses 1 'did you mean --device?' "$tool" group add kv --devise=/dev/vdb

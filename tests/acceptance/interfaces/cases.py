@@ -705,6 +705,7 @@ STORY = [
     (1, "", 0, []),
     (1, "-p genkey", 0, Text(r"[A-Za-z0-9+/]{43}=\n")),
     (1, "help", 0, Text(r"(?s)Usage: paxosctl \[OPTIONS\] COMMAND \.\.\.\n.*")),
+    (1, "help all", 0, Text(r"(?s)Usage: paxosctl .*\n  group add .*")),
     (1, "help leader transfer", 0, Text(r"(?s)Usage: paxosctl leader transfer GROUP NODE\n\n.*")),
     (1, "help xyzzy", 1, "unknown command 'xyzzy'"),
     (1, "start kv", 1, "did you mean 'up'?"),
