@@ -1101,6 +1101,46 @@ static void test_unfinished_rotation(void)
 	never_advises("member remove", "a learner does not judge another learner");
 }
 
+static void test_no_manual_commands(void)
+{
+	struct ipc_status *status = healthy_group();
+	struct ipc_stray *stray = status->stray;
+	union address elsewhere;
+
+	address_parse("10.0.0.33:7400", &elsewhere);
+	status->state = PAXOS_STATE_NO_QUORUM;
+	status->keys = (struct ipc_keys) { .known = true, .key = 1, .two = true };
+	status->peer[0].address.family = 0;
+	status->peer[0].health = PAXOS_HEALTH_UNREACHABLE;
+	status->peer[0].can_vote = false;
+	status->peer[1].health = PAXOS_HEALTH_UNREACHABLE;
+	stray[PAXOS_STRAY_MOVED - 1] = (struct ipc_stray) {
+		.count = 1, .node = 3, .address = elsewhere,
+	};
+	stray[PAXOS_STRAY_REFUSED - 1] = (struct ipc_stray) {
+		.count = 1, .node = 5, .address = elsewhere, .refusal = PAXOS_REFUSAL_UNKNOWN,
+	};
+	stray[PAXOS_STRAY_NO_KEY - 1] = (struct ipc_stray) {
+		.count = 1, .node = 3, .address = elsewhere, .key = 2,
+	};
+	advises("give it a [peer 2] section");
+	advises("in each node's configuration file, and run there: paxosctl up --reload /");
+	advises("unless it is joining now");
+	advises("set next_key_file");
+	advises("remove insecure from the configuration file");
+	never_advises("peer add", "a restart would forget peer add");
+	never_advises("member add", "a joining node is not added by hand");
+	never_advises("paxosctl key ", "a restart would forget key add and key drop");
+
+	status = healthy_group();
+	status->state = PAXOS_STATE_UNCONFIRMED;
+	status->reason_code = PAXOS_REASON_BOOTSTRAP_MISMATCH;
+	status->chosen = 0;
+	advises("paxosctl init /");
+	status->cluster[6] = 0x80;
+	advises("repeat paxosctl create");
+}
+
 static void test_advice_with_file(void)
 {
 	const struct ipc_group group = { .node = 1 };
@@ -1116,6 +1156,7 @@ static void test_advice_with_file(void)
 	restart_remember(&group, path);
 	test_single_steps();
 	test_routes();
+	test_no_manual_commands();
 	test_unfinished_rotation();
 	restart_remember(&group, NULL);
 	unlink(path);

@@ -11,6 +11,7 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 #include "../status/why.h"
+#include "restart.h"
 
 #define NODES_TEXT_MAX (PAXOS_NODES_MAX * 7 + 8)	/* "nodes 65535, 65535" */
 
@@ -124,7 +125,13 @@ static void advise_stranger(json_t *list, const struct ipc_status *status,
 	address_print(&stray->address, address);
 	text_key(stray->key, key);
 	text_key(status->keys.key, own);
-	if (!stray->key)
+	if (!stray->key && restart_has_file(status))
+		line = json_sprintf("node %u at %s sends unencrypted datagrams, which are dropped: on that node, set key_file to a copy of key %s, remove insecure, and restart it",
+				    stray->node, address, own);
+	else if (restart_has_file(status))
+		line = json_sprintf("node %u at %s sends with key %s, which this node does not have: if that key is current, set next_key_file to a copy of it here and reload; if it is retired, update key_file on that node and reload",
+				    stray->node, address, key);
+	else if (!stray->key)
 		line = json_sprintf("node %u at %s sends unencrypted datagrams, which are dropped: on that node, run paxosctl key add %s FILE and switch to key %s",
 				    stray->node, address, status->group, own);
 	else
@@ -137,15 +144,17 @@ void keys_advise(json_t *list, const struct ipc_status *status)
 {
 	const struct ipc_stray *stray = &status->stray[PAXOS_STRAY_NO_KEY - 1];
 	const struct ipc_keys *keys = &status->keys;
+	char remedy[PAXOS_NAME_MAX + 64] = "remove insecure from the configuration file and reload";
 	char nodes[NODES_TEXT_MAX];
 
+	if (!restart_has_file(status))
+		snprintf(remedy, sizeof(remedy), "run paxosctl key drop %s none", status->group);
 	/* A group is as open as one of its members. */
 	if (keys->known && !keys_accept(keys, 0) && find(status, takes_none, nodes))
-		json_array_append_new(list, json_sprintf("unencrypted datagrams are still accepted by %s: run paxosctl key drop %s none there",
-							 nodes, status->group));
+		say(list, "unencrypted datagrams are still accepted by %s: %s there", nodes, remedy);
 	if (keys->two && !keys->other)
-		json_array_append_new(list, json_sprintf("this node still accepts unencrypted datagrams: once all members encrypt, run paxosctl key drop %s none",
-							 status->group));
+		say(list, "this node still accepts unencrypted datagrams: once all members encrypt, %s",
+		    remedy);
 	if (stray->count && stray->ago_ms < WHY_RECENT_MS)
 		advise_stranger(list, status, stray);
 }

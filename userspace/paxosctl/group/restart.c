@@ -56,6 +56,13 @@ bool restart_find_file(const struct ipc_status *status, char path[PATH_MAX])
 	return path[0];
 }
 
+bool restart_has_file(const struct ipc_status *status)
+{
+	char path[PATH_MAX];
+
+	return restart_find_file(status, path) && !access(path, F_OK);
+}
+
 /* Other differences are what a restart is for, or do not keep the peers away. */
 static bool prevents_return(const struct difference *difference)
 {

@@ -18,5 +18,7 @@ void restart_remember(const struct ipc_group *group, const char *file);
 const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_TEXT_MAX]);
 /* The file that the node was configured from, or else the one that its service would read. */
 bool restart_find_file(const struct ipc_status *status, char path[PATH_MAX]);
+/* Does that file exist?  If so, a restart would undo a manual command such as "peer add". */
+bool restart_has_file(const struct ipc_status *status);
 
 #endif

@@ -322,7 +322,7 @@ static void print_start(const struct inspection *seen)
 	if (seen->outcome == OUTCOME_REPAIR)
 		fputs("; the node keeps voting", stdout);
 	if (seen->outcome == OUTCOME_FORGOTTEN || (seen->readable && !seen->good))
-		fputs(": replace the node if the other voters have a quorum; otherwise keep this disk, and see paxosctl salvage --to",
+		fputs(": replace the node if the other voters have a quorum; otherwise keep this disk, and see paxosctl recover; without a configuration file, see paxosctl salvage --to",
 		      stdout);
 	putchar('\n');
 }

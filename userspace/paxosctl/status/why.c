@@ -45,13 +45,6 @@ void say(json_t *list, const char *format, ...)
 	json_array_append_new(list, json_text(line));
 }
 
-static bool has_file(const struct ipc_status *status)
-{
-	char path[PATH_MAX];
-
-	return restart_find_file(status, path) && !access(path, F_OK);
-}
-
 const char *why_file(const struct ipc_status *status, char text[SHELL_TEXT_MAX])
 {
 	char path[PATH_MAX], standard[PATH_MAX];
@@ -83,8 +76,12 @@ static void say_missing(json_t *list, const struct ipc_status *status, const str
 	char address[ADDRESS_TEXT_MAX], age[AGE_TEXT_MAX];
 
 	if (!peer->address.family) {
-		say(list, "node %u has no address here: paxosctl peer add %s %u ADDRESS",
-		    peer->node, status->group, peer->node);
+		if (restart_has_file(status))
+			say(list, "node %u has no address here: give it a [peer %u] section in the configuration file, with an address or a name that resolves, then: paxosctl up --reload %s",
+			    peer->node, peer->node, FILE_ARGUMENT(status));
+		else
+			say(list, "node %u has no address here: paxosctl peer add %s %u ADDRESS",
+			    peer->node, status->group, peer->node);
 		return;
 	}
 	address_print(&peer->address, address);
@@ -135,7 +132,7 @@ static const char *join_host(const struct ipc_status *status, char text[ADDRESS_
 {
 	bool old = false, current = false;
 
-	if (!status->keys.key || !has_file(status))
+	if (!status->keys.key || !restart_has_file(status))
 		return NULL;
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
 		bool answers = at->version >= PAXOS_VERSION_CODE_OF(0, 4, 0);
@@ -160,7 +157,7 @@ static void say_replace_manually(json_t *list, const struct ipc_status *status, 
 	say(list, "then %s, with an id NEW that the group has never used: paxosctl format %s --cluster %s --node NEW --join",
 	    expendable ? ERASE : "format a blank DEVICE",
 	    expendable ? DEVICE_ARGUMENT(status) : "DEVICE", text_uuid(status->cluster, cluster));
-	if (has_file(status))
+	if (restart_has_file(status))
 		say(list, "then update the configuration file for node NEW and start it: paxosctl up %s",
 		    FILE_ARGUMENT(status));
 	else
@@ -211,7 +208,7 @@ static void say_rebuild(json_t *list, const struct ipc_status *status, const cha
 		return;
 	}
 	say(list, "%s, stop every node: paxosctl down %s", when, status->group);
-	if (has_file(status))
+	if (restart_has_file(status))
 		say(list, "then see what can be rebuilt on a BLANK device, with each other member's DISK: paxosctl recover %s [DISK]... --to BLANK",
 		    FILE_ARGUMENT(status));
 	else
@@ -371,12 +368,17 @@ static void say_refused(json_t *list, const struct ipc_status *status,
 		/* A node that waits keeps sending.  This one may have been removed since. */
 		if (status->election_ms && stray->ago_ms > 2 * status->election_ms)
 			break;
-		say(list, "%s claims to be node %u, which is not a member; to add it: paxosctl member add %s %u %s",
-		    address, stray->node, status->group, stray->node, address);
+		if (restart_has_file(status))
+			say(list, "%s claims to be node %u, which is not a member; unless it is joining now, run on that host for advice: paxosctl status %s",
+			    address, stray->node, status->group);
+		else
+			say(list, "%s claims to be node %u, which is not a member; to add it: paxosctl member add %s %u %s",
+			    address, stray->node, status->group, stray->node, address);
 		break;
 	case PAXOS_REFUSAL_REMOVED:
 		say(list, "%s claims to be node %u, which was removed; on that host: paxosctl %s %s",
-		    address, stray->node, has_file(status) ? "retire" : "down", status->group);
+		    address, stray->node, restart_has_file(status) ? "retire" : "down",
+		    status->group);
 		break;
 	case PAXOS_REFUSAL_STALE:
 		say(list, "%s runs node %u from a stale disk copy; for advice, run on that host: paxosctl status %s",
@@ -406,7 +408,10 @@ static void say_moved(json_t *list, const struct ipc_status *status, const struc
 		    address_equal(&peer->address, &stray->address))
 			continue;
 		address_print(&peer->address, there);
-		if (status->state == PAXOS_STATE_NO_QUORUM)
+		if (status->state == PAXOS_STATE_NO_QUORUM && restart_has_file(status))
+			say(list, "node %u sends from %s but is configured at %s; if it has moved, run member move once there is a quorum; until then, correct its address in each node's configuration file, and run there: paxosctl up --reload %s",
+			    peer->node, here, there, FILE_ARGUMENT(status));
+		else if (status->state == PAXOS_STATE_NO_QUORUM)
 			say(list, "node %u sends from %s but is configured at %s; if it has moved, run this on each node, and member move once there is a quorum: paxosctl peer add %s %u %s",
 			    peer->node, here, there, status->group, peer->node, here);
 		else
@@ -486,7 +491,7 @@ static void say_salvage(json_t *list, const struct ipc_status *status)
 	}
 	if (!status->voters || gone + status->voters / 2 < status->voters)
 		return;
-	if (has_file(status)) {
+	if (restart_has_file(status)) {
 		say(list, "%s, see how this node can continue alone: paxosctl recover %s", when,
 		    FILE_ARGUMENT(status));
 	} else {
@@ -507,6 +512,12 @@ static void say_join_blank(json_t *list, const struct ipc_status *status)
 	    FILE_ARGUMENT(status), host ?: "--join");
 }
 
+/* Only create derives its cluster UUID from the key, and marks it as version 8. */
+static bool is_from_create(const struct ipc_status *status)
+{
+	return status->cluster[6] >> 4 == 8 && restart_has_file(status);
+}
+
 /* Advice for a node that the group has not admitted.  Returns false for other reasons. */
 static bool say_admission(json_t *list, const struct ipc_status *status, unsigned int reason)
 {
@@ -522,7 +533,9 @@ static bool say_admission(json_t *list, const struct ipc_status *status, unsigne
 	case PAXOS_REASON_BOOTSTRAP_MISMATCH:
 		say(list, "all initial voters must be formatted with the same voter list; compare on each node: paxosctl member list %s",
 		    group);
-		if (is_blank(status))
+		if (is_blank(status) && is_from_create(status))
+			say(list, "only if this node's list is the wrong one, repeat paxosctl create here with the right list of hosts");
+		else if (is_blank(status))
 			say(list, "only if this node's list is the wrong one, correct its configuration file and "
 			    ERASE ": paxosctl init %s", FILE_ARGUMENT(status));
 		break;
@@ -561,8 +574,8 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 	switch (reason) {
 	case PAXOS_REASON_REMOVED:
 		say(list, "this node was removed from the group; stop its application, then: paxosctl %s %s",
-		    has_file(status) ? "retire" : "down",
-		    has_file(status) ? FILE_ARGUMENT(status) : status->group);
+		    restart_has_file(status) ? "retire" : "down",
+		    restart_has_file(status) ? FILE_ARGUMENT(status) : status->group);
 		return true;
 	case PAXOS_REASON_STALE_DISK:
 		say(list, "%s is a stale copy: start from the current disk of node %u if it still exists",

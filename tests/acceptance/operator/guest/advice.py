@@ -112,13 +112,25 @@ def correct_address(group, node, status, match):
     return True
 
 
+def correct_files(group, node, status, match):
+    moved = find_node(group, match[1])
+    if not moved or match[2] != moved.host.address:
+        return False
+    group.distribute(group.voters)
+    group.must(node, f"member move kv {moved.id} {match[2]}")
+    return True
+
+
 def add_key(group, node, status, match):
     sender = find_node(group, match[1])
     if sender not in group.voters or node.config.next_key or sender.config.key == node.config.key:
         return False
     if sender.config.key != group.key and "if it is retired, update key_file" in match.string:
         return correct_file(group, sender, status, match)
-    group.must(node, match[2].replace("FILE", sender.config.key))
+    if "next_key_file" in match.string:
+        group.write_file(node, node.config._replace(next_key=sender.config.key))
+        return group.apply_file(node, "up --reload")
+    group.must(node, f"key add kv {sender.config.key}")
     node.config = node.config._replace(next_key=sender.config.key)
     return True
 
@@ -204,7 +216,9 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"^then .*paxosctl (join kv .*)", rejoin),
     (r"paxosctl (member add kv (\d+) [\d.]+:\d+)", add_member),
     (r"paxosctl ((?:member move|peer add) kv (\d+) (ADDRESS|[\d.]+:\d+))", correct_address),
-    (r"^node (\d+) .*paxosctl (key add kv FILE) here", add_key),
+    (r"^node (\d+) sends from (\S+) .* in each node's configuration file", correct_files),
+    (r"^node \d+ has no address here: give it a .peer", correct_file),
+    (r"^node (\d+) .*(?:paxosctl key add kv FILE|next_key_file to a copy of it) here", add_key),
     (r"paxosctl (snapshot-installed kv SLOT)", install_snapshot),
     (r"that this node has their addresses", correct_file),
     (r"^only if this host is a tie-breaker .*paxosctl (snapshot-installed kv \d+)$", skip_ahead),
