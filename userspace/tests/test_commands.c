@@ -1101,8 +1101,9 @@ static void test_unfinished_rotation(void)
 	never_advises("member remove", "a learner does not judge another learner");
 }
 
-static void test_no_manual_commands(void)
+static void test_no_manual_commands(const char *path)
 {
+	const struct ipc_group created = { .node = 1, .cluster = { [6] = 0x80 } };
 	struct ipc_status *status = healthy_group();
 	struct ipc_stray *stray = status->stray;
 	union address elsewhere;
@@ -1130,15 +1131,18 @@ static void test_no_manual_commands(void)
 	advises("remove insecure from the configuration file");
 	never_advises("peer add", "a restart would forget peer add");
 	never_advises("member add", "a joining node is not added by hand");
-	never_advises("paxosctl key ", "a restart would forget key add and key drop");
+	never_advises("key add", "a restart would forget key add");
+	never_advises("key drop", "a restart would forget key drop");
 
 	status = healthy_group();
 	status->state = PAXOS_STATE_UNCONFIRMED;
 	status->reason_code = PAXOS_REASON_BOOTSTRAP_MISMATCH;
 	status->chosen = 0;
 	advises("paxosctl init /");
-	status->cluster[6] = 0x80;
+	memcpy(status->cluster, created.cluster, sizeof(created.cluster));
+	restart_remember(&created, path);
 	advises("repeat paxosctl create");
+	restart_remember(&created, NULL);
 }
 
 static void test_advice_with_file(void)
@@ -1156,7 +1160,7 @@ static void test_advice_with_file(void)
 	restart_remember(&group, path);
 	test_single_steps();
 	test_routes();
-	test_no_manual_commands();
+	test_no_manual_commands(path);
 	test_unfinished_rotation();
 	restart_remember(&group, NULL);
 	unlink(path);
@@ -1182,6 +1186,12 @@ static void test_claims(void)
 	asks("trim kv 6", "trim kv 6 10000", 0, "warning: claim indexer is at slot 4");
 	tap_ok(!strstr(printed, "backup"), "a trim up to a claim does not warn about it");
 	asks("-j claim set kv late 0", "claim kv late 0 10000", 0, "{\"warning\":");
+	status->reason_code = PAXOS_REASON_JOURNAL_FILLING;
+	strcpy(status->reason, "the journal is almost full: it will stop accepting new values");
+	fails(ENOSPC, "", "trim kv 6", EXIT_UNHEALTHY, "full until the log is trimmed\n");
+	status->reason_code = PAXOS_REASON_JOURNAL_CLAIMED;
+	strcpy(status->reason, "the journal is almost full: claim indexer prevents trimming");
+	fails(ENOSPC, "", "trim kv 6", EXIT_UNHEALTHY, "is trimmed (claim indexer prevents");
 	fails(ENOSPC, "", "claim set kv more 9", EXIT_REFUSED, "already has 16 claims");
 	status->version = 0;
 	asks("claim list kv", "", EXIT_REFUSED, "not supported");

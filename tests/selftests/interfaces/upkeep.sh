@@ -218,6 +218,8 @@ ok "a node that the quorum needs is not stopped" needed_node_stays
 ok "a wrapped journal grows to its whole block device" with_conf 3 resize
 ok "the logs are the same" same_logs 3
 for host in 1 2 3; do ok "node $host has every acknowledged value" holds_all $host; done
+ok "a full file system does not lead to advice to shrink" \
+	refuses 2 'on another file system' with_conf 1 resize --size 1000G
 ok "a journal cannot shrink" refuses 2 'cannot shrink' with_conf 1 resize --size 16M
 ok "another node's disk is not overwritten" \
 	refuses 2 'is in use' with_conf 2 resize "$(disk_of 3)"

@@ -288,8 +288,10 @@ int backing_allocate(struct backing *file, uint64_t ring_size)
 		error = errno;
 	if (error)
 		return fail(EXIT_REFUSED,
-			    "cannot allocate %" PRIu64 " MiB for %s: %s; free some space, or give a smaller --size",
-			    file->size >> 20, file->path, strerror(error));
+			    "cannot allocate %" PRIu64 " MiB for %s: %s; free some space, or %s",
+			    file->size >> 20, file->path, strerror(error),
+			    file->for_copy ? "name a device or a new file on another file system" :
+					     "give a smaller --size");
 	/* The log is stored unencrypted. */
 	if (fchmod(file->fd, 0600))
 		warning("cannot set the mode of %s to 0600: %s", file->path, strerror(errno));

@@ -34,6 +34,7 @@ struct backing {
 	} origin;
 	uint64_t old_size;
 	uint64_t size;
+	bool for_copy;		/* of an existing journal, which cannot shrink */
 };
 
 /* These return an exit status. */

@@ -205,6 +205,7 @@ static int write_file(struct writer *writer)
 	if (file.size)
 		code = fail(EXIT_REFUSED, "%s already exists: give the name of a new file",
 			    file.path);
+	file.for_copy = true;
 	code = code ?: backing_allocate(&file, ring_size) ?: write_disk(writer, file.size);
 	if (writer->preview) {
 		backing_finish(&file, EXIT_REFUSED);	/* discards the file */

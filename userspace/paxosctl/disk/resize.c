@@ -171,7 +171,7 @@ static int extend(struct resize *resize)
 	uint64_t size = PAXOS_RING_OFFSET + resize->copy.ring_size + PAXOS_RING_TAIL;
 	struct backing file = {
 		.path = resize->path, .fd = from->image.fd,
-		.old_size = from->image.size, .size = from->image.size,
+		.old_size = from->image.size, .size = from->image.size, .for_copy = true,
 	};
 	int code = EXIT_DONE;
 
@@ -234,6 +234,7 @@ static int open_destination(struct resize *resize)
 		code = choose_size(resize, 0) ?: backing_begin(file, to->path);
 		if (code)
 			return code;
+		file->for_copy = true;
 		code = check_destination(resize, file->fd, file->size) ?:
 		       backing_allocate(file, resize->copy.ring_size);
 		if (code)

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../application/application.h"
 #include "../cli/output.h"
 #include "queued.h"
 #include "verdict.h"
@@ -75,9 +76,14 @@ int queued_status(int error)
 	return ipc_exit_status(-error);
 }
 
+static const char *skip_prefix(const char *text, const char *prefix)
+{
+	return strncmp(text, prefix, strlen(prefix)) ? text : text + strlen(prefix);
+}
+
 void status_reason(struct ipc *ipc, const char *group, int error, char text[STATUS_REASON_MAX])
 {
-	const char *known = "no quorum: ", *reason;
+	const char *reason;
 	struct ipc_status status;
 	struct verdict verdict;
 
@@ -85,10 +91,14 @@ void status_reason(struct ipc *ipc, const char *group, int error, char text[STAT
 	if ((error != EHOSTUNREACH && error != ETIMEDOUT && error != ENOSPC) ||
 	    ipc_status(ipc, group, &status))
 		return;
+	/* The caller says that the journal is full, which this warning would contradict. */
+	if (error == ENOSPC && status.reason_code == PAXOS_REASON_JOURNAL_FILLING &&
+	    !has_application(&status))
+		return;
 	verdict_of(&status, &verdict);
-	reason = status.reason[0] ? verdict.reason : "";
-	if (!strncmp(reason, known, strlen(known)))
-		reason += strlen(known);
+	reason = skip_prefix(status.reason[0] ? verdict.reason : "", "no quorum: ");
+	if (error == ENOSPC)
+		reason = skip_prefix(reason, "the journal is almost full: ");
 	if (*reason)
 		snprintf(text, STATUS_REASON_MAX, " (%.*s)", STATUS_REASON_MAX - 4, reason);
 }
