@@ -13,12 +13,14 @@ setup=(--gid app --tie-breaker 10.1.0.3)
 with_roles() {
 	app_is 1234 && new_group "${setup[@]}" && sed -i '1a single-copy = refuse' "$(conf 3)" &&
 		sed -i '1a priority = 7' "$(conf 2)" && on 3 up --reload "$(conf 3)" &&
-		on 2 up --reload "$(conf 2)" && values 1 5 && settled 3 1 2 3
+		on 2 up --reload "$(conf 2)" && values 1 5 && settled 3 1 2 3 &&
+		grep -x 'gid = app' "$(conf 1)"
 }
 
 wiped_server() {
 	rebuild 2 && app_is absent && refuses 5 "Unix group app, which this host lacks" join 2 10.1.0.3 &&
 		[ ! -e "$(conf 2)" ] && app_is 2345 && join 2 10.1.0.3 && as_app 2 2345 propose kv hello &&
+		grep -x 'gid = app' "$(conf 2)" &&
 		is 7 field 2 priority && settled 3 1 2 3 && lacks 'correct the peer' on 2 status kv
 }
 
@@ -26,7 +28,8 @@ is_tie_breaker() { is true field "$1" never_lead && is true field "$1" keep_copy
 
 wiped_tie_breaker() {
 	rebuild 3 && stop_node 1 && restart 2 && app_is 1234 && on 1 up "$(conf 1)" && px 1 wait kv ready &&
-		join 3 10.1.0.1 && is_tie_breaker 3 && rebuild 3 && cut_off 3 && create 3 "${setup[@]}" &&
+		refuses 0 "this node gets retain = off" join 3 10.1.0.1 && is_tie_breaker 3 &&
+		rebuild 3 && cut_off 3 && create 3 "${setup[@]}" &&
 		plug_in 3 && create 3 "${setup[@]}" && is_tie_breaker 3 && unchanged create 3 "${setup[@]}"
 }
 

@@ -115,6 +115,30 @@ ip link set br0 up
 ip link del br1
 for host in 1 2 3 4 5; do ip link del "w$host"; done
 
+other_port() {
+	founders=(10.1.0.{1,2,3}:7401)
+	new_group --tie-breaker 10.1.0.3 --retain 1000 && is true field 3 never_lead && settled 3 1 &&
+		px 1 member move kv 2 10.1.0.2 && lacks :7400 px 1 member list kv && wipe 3 && rebuild 4 &&
+		refuses 0 "gets retain = 1000" join 4 10.1.0.1:7401 --replace 10.1.0.3 && settled 3 1 4
+}
+
+secondary_address() {
+	at 3 ip address add 10.1.0.33/24 dev eth0 && wipe 4 && rebuild 3 &&
+		join 3 10.1.0.1:7401 --address 10.1.0.33:7401 --replace 10.1.0.4 && rebuild 3 &&
+		join 3 10.1.0.1:7401 && settled 3 1 3
+}
+
+# The member's datagrams to that address are lost, as behind a firewall.
+unreachable_port() {
+	rebuild 5 && refuses 3 "this host's firewall" join 5 10.1.0.1:7401 --address 10.1.0.55:7401 -t 5
+}
+
+begin "addresses and ports"
+ok "a host without a port has the group's port" other_port
+ok "a rebuilt host replaces its node at a secondary address" secondary_address
+ok "a host that the members cannot reach is told to check its firewall" unreachable_port
+at 3 ip address del 10.1.0.33/24 dev eth0
+
 # The fake systemctl remembers what it was asked to do.
 with_systemd() {
 	local command=(paxosctl create solo 127.0.0.1:7411 --device "$(disk_of 1)")

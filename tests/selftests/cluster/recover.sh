@@ -174,5 +174,60 @@ enables_unit() {
 
 begin "recover with systemd"
 ok "the unit is enabled" enables_unit
-rm -rf /run/systemd/system /etc/paxos/solo.* $saved
+
+# The guest's own namespace is the host with systemd, at 10.1.0.9.  Its fake systemctl obeys a mask.
+mask=/etc/systemd/system/paxos@kv.service
+create_here() { paxosctl create kv "${founders[@]}" --device "$(disk_of 1)"; }
+stop_and_mask() { paxosctl down kv && ln -s /dev/null $mask; }
+stays_masked() { [ -L $mask ] && refuses 5 "paxos@kv is masked" paxosctl status kv; }
+
+old_node_is_refused() {
+	cat >$saved/bin/systemctl <<-END
+		#!/bin/sh
+		case \$2 in
+		unmask) rm $mask ;;
+		enable | disable) test ! -L $mask ;;
+		start | restart) test ! -L $mask && paxosctl --idempotent up kv ;;
+		is-enabled | is-failed) false ;;
+		esac
+	END
+	mkdir -p /etc/systemd/system && wipe 1 && wipe 2 && create_here &&
+		cp -p /etc/paxos/kv.key "$(key_of 2)" && create 2 && values 2 5 && stop_node 2 &&
+		stop_and_mask && refuses 2 "is masked" create_here && refuses 2 "is masked" paxosctl join kv &&
+		refuses 2 "is masked" paxosctl resize kv && refuses 2 "add --force" paxosctl recover kv &&
+		stays_masked && refuses 0 "is masked" paxosctl up kv && paxosctl down kv
+}
+
+interrupted_while_listening() {
+	PAXOSCTL_STOP_AT=listen paxosctl recover kv --force &
+	comes_true 20 grep -q 'State:.T' /proc/$!/status && paxosctl status kv &&
+		kill -TERM $! && kill -CONT $! && ! wait $! && stays_masked
+}
+
+recover_unmasks() {
+	killed_at configure paxosctl recover kv --force && stays_masked && paxosctl recover kv --force &&
+		[ ! -L $mask ] && join 2 10.1.0.9 --force && holds_values 2
+}
+
+join_unmasks() {
+	stop_and_mask && recover 2 --force && refuses 2 "add --force" paxosctl join kv 10.1.0.2 &&
+		stays_masked && paxosctl join kv 10.1.0.2 --force && [ ! -L $mask ]
+}
+
+retire_unmasks() {
+	stop_and_mask && killed_at erase paxosctl retire kv --force && stays_masked &&
+		paxosctl retire kv --force && [ ! -L $mask ]
+}
+
+begin "a masked unit"
+founders=(10.1.0.9 10.1.0.2) path=$PATH PATH=$saved/bin:$PATH
+ip address add 10.1.0.9/24 dev br0
+ok "no procedure starts the old node" old_node_is_refused
+ok "a signal while recover listens leaves it stopped" interrupted_while_listening
+ok "recover unmasks it only for the new cluster" recover_unmasks
+ok "join unmasks it only after erasing the old disk" join_unmasks
+ok "so does retire" retire_unmasks
+ip address del 10.1.0.9/24 dev br0
+PATH=$path
+rm -rf /run/systemd/system /etc/paxos/{solo,kv}.* $mask $saved
 ok "the kernel has no complaint" no_warning

@@ -18,6 +18,12 @@ member_is_refused() {
 		stop_node 3 && is_well 1 && refuses 2 "loses its vote and its log" retire 3
 }
 
+clone_is_told_apart() {
+	rebuild 4 && dd if="$(disk_of 3)" of="$(disk_of 4)" bs=1M iflag=direct oflag=direct &&
+		sed "s,/host3/,/host4/,; s,$(disk_of 3),$(disk_of 4)," "$(conf 3)" >"$(conf 4)" &&
+		refuses 2 "do not remove the member: add --force" retire 4 && retire 4 --force
+}
+
 removed_while_down() { px 1 member remove kv 3 && retire 3 && is_retired 3; }
 
 # Only the running node can confirm the removal.
@@ -41,6 +47,7 @@ old_key() {
 
 begin "retire"
 ok "a member is refused, whether it runs or not" member_is_refused
+ok "a clone is not told to remove the original" clone_is_told_apart
 ok "a node that has missed its removal is retired" removed_while_down
 ok "a retirement resumes after a kill at each step" interrupted
 ok "a whole group needs --force" whole_group
@@ -49,6 +56,15 @@ ok "the old key begins no second log" old_key
 alone() { wipe 1 && on 1 create "$(conf 1)" 10.1.0.1 "$@"; } # create's options...
 
 journal_file() { alone --size 16M && retire 1 --force && is_retired 1; }
+
+links() {
+	local journal=/tmp/host1/state/kv.journal
+	alone --size 16M && stop_node 1 && mkdir /tmp/host1/store &&
+		mv $journal "$(key_of 1)" /tmp/host1/store &&
+		ln -s /tmp/host1/store/kv.journal $journal && ln -s store/kv.key "$(key_of 1)" &&
+		refuses 0 "skipping /tmp/host1/store/kv.key" retire 1 --force &&
+		on 1 create "$(conf 1)" 10.1.0.1 --size 16M && retire 1 --force
+}
 
 shared_key() { # the other file's first lines
 	alone --device "$(disk_of 1)" &&
@@ -91,6 +107,7 @@ state_machine() {
 
 begin "what retire leaves alone"
 ok "a journal file is deleted" journal_file
+ok "a linked key is reported, and a linked journal can be used again" links
 ok "a key that another file names stays" shared_key '[group]'
 ok "it also stays if that file has an error" shared_key '[group]' 'mistake'
 ok "another node keeps its disk and its key" other_node

@@ -90,6 +90,7 @@ the_advice_restores_them() {
 	px 1 barrier kv && px 1 learn kv --raw | grep precious
 }
 
+echo 'hosts: files' >/etc/nsswitch.conf
 begin "a node's files"
 ok "three nodes run on files" on_files
 ok "an overwritten key is noticed before a stop" would_not_return 'key: configured' new_key
@@ -100,6 +101,8 @@ ok "so is another host's address" would_not_return 'not an address of this host'
 	sed -i 's/10.1.0.1:/10.1.0.9:/' "$(conf 1)"
 ok "so are wrong addresses of the peers" would_not_return 'too many voters' \
 	sed -i 's/10.1.0.\([23]\):/10.9.0.\1:/' "$(conf 1)"
+ok "so are names of peers that no longer resolve" would_not_return 'too many voters' \
+	sed -i 's/10.1.0.\([23]\):/renamed\1.invalid:/' "$(conf 1)"
 ok "so are missing peers" would_not_return 'too many voters' sed -i '/peer [23]/,+1d' "$(conf 1)"
 ok "so is an overwritten journal" overwritten_journals
 ok "so is a copy in the place of the journal" a_copy_takes_the_name
