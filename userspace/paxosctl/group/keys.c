@@ -151,7 +151,8 @@ void keys_advise(json_t *list, const struct ipc_status *status)
 		snprintf(remedy, sizeof(remedy), "run paxosctl key drop %s none", status->group);
 	/* A group is as open as one of its members. */
 	if (keys->known && !keys_accept(keys, 0) && find(status, takes_none, nodes))
-		say(list, "unencrypted datagrams are still accepted by %s: %s there", nodes, remedy);
+		say(list, "unencrypted datagrams are still accepted by %s: %s there", nodes,
+		    remedy);
 	if (keys->two && !keys->other)
 		say(list, "this node still accepts unencrypted datagrams: once all members encrypt, %s",
 		    remedy);
