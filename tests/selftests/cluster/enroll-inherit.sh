@@ -8,19 +8,21 @@ cp /etc/group /tmp/group.saved
 app_is() { { cat /tmp/group.saved && [ "$1" = absent ] || echo "app:x:$1:"; } >/etc/group; }
 as_app() { at "$1" setpriv-full --reuid 65534 --regid "$2" --clear-groups paxosctl "${@:3}"; }
 restart() { stop_node "$1" && on "$1" up "$(conf "$1")"; }
+# The hosts share /etc/group, so the file then gets the number that the name has on its host.
+has_name() { grep -x 'gid = app' "$(conf "$1")" && sed -i "s/^gid = app/gid = $2/" "$(conf "$1")"; }
 setup=(--gid app --tie-breaker 10.1.0.3)
 
 with_roles() {
 	app_is 1234 && new_group "${setup[@]}" && sed -i '1a single-copy = refuse' "$(conf 3)" &&
 		sed -i '1a priority = 7' "$(conf 2)" && on 3 up --reload "$(conf 3)" &&
 		on 2 up --reload "$(conf 2)" && values 1 5 && settled 3 1 2 3 &&
-		grep -x 'gid = app' "$(conf 1)"
+		has_name 1 1234 && has_name 2 1234
 }
 
 wiped_server() {
 	rebuild 2 && app_is absent && refuses 5 "Unix group app, which this host lacks" join 2 10.1.0.3 &&
 		[ ! -e "$(conf 2)" ] && app_is 2345 && join 2 10.1.0.3 && as_app 2 2345 propose kv hello &&
-		grep -x 'gid = app' "$(conf 2)" &&
+		has_name 2 2345 &&
 		is 7 field 2 priority && settled 3 1 2 3 && lacks 'correct the peer' on 2 status kv
 }
 

@@ -128,15 +128,21 @@ secondary_address() {
 		join 3 10.1.0.1:7401 && settled 3 1 3
 }
 
-# The member's datagrams to that address are lost, as behind a firewall.
+# As behind a firewall, host 5 receives only replies to its temporary port.
+port_rule() { # add|del
+	local i
+	for i in 1 2 3; do at $i ip rule "$1" to 10.1.0.5 dport 7401 blackhole || return; done
+}
+
 unreachable_port() {
-	rebuild 5 && refuses 3 "this host's firewall" join 5 10.1.0.1:7401 --address 10.1.0.55:7401 -t 5
+	port_rule add && rebuild 5 && refuses 3 "this host's firewall" join 5 10.1.0.1:7401 -t 5
 }
 
 begin "addresses and ports"
 ok "a host without a port has the group's port" other_port
 ok "a rebuilt host replaces its node at a secondary address" secondary_address
 ok "a host that the members cannot reach is told to check its firewall" unreachable_port
+port_rule del
 at 3 ip address del 10.1.0.33/24 dev eth0
 
 # The fake systemctl remembers what it was asked to do.
