@@ -35,6 +35,12 @@ class OnTmpfs(dict):
     """The shape of a result that comes with the warning about a journal on tmpfs."""
 
 
+class Successor(OnTmpfs):
+    """The same, after the warning that the replaced member's retain is unknown."""
+    stderr = ('{"warning":{"message":"the group does not know the old member\'s retain, so this node gets '
+              'retain = 100000: if it had another, correct /tmp/three/made.conf, and reload the node"}}\n')
+
+
 class Needed(dict):
     """The shape of a result that comes with the warning that the group needs this host."""
     stderr = '{"warning":{"message":"do not stop this host: group kv needs it; see paxosctl status"}}\n'
@@ -692,7 +698,7 @@ STORY = [
         "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, OnTmpfs(ENROLLED)),
     (3, "join /tmp/three/made.conf 10.1.0.1:7470", 5, "copy the group's key"),
     (3, "join /tmp/three/made.conf 10.1.0.1:7470 --device /tmp/three.img --key-file /tmp/made.key "
-        "--replace 2 --tie-breaker --force", 0, OnTmpfs(ENROLLED)),
+        "--replace 2 --tie-breaker --force", 0, Successor(ENROLLED)),
     "px 3 down made; px 2 down made; px 1 down made; rm /tmp/{one,two,three}.img",
     (1, "completion bash", 0, Text(r"(?s)declare -gA _paxosctl_table=.*")),
     (1, "completion zsh", 0, Text(r"(?s)#compdef paxosctl\n.*")),
