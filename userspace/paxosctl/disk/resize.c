@@ -18,6 +18,7 @@
 #include "../procedure/edit.h"
 #include "../procedure/node.h"
 #include "../procedure/step.h"
+#include "../procedure/unit.h"
 #include "backing.h"
 #include "copy.h"
 #include "dormant.h"
@@ -170,7 +171,7 @@ static int extend(struct resize *resize)
 	uint64_t size = PAXOS_RING_OFFSET + resize->copy.ring_size + PAXOS_RING_TAIL;
 	struct backing file = {
 		.path = resize->path, .fd = from->image.fd,
-		.old_size = from->image.size, .size = from->image.size,
+		.old_size = from->image.size, .size = from->image.size, .for_copy = true,
 	};
 	int code = EXIT_DONE;
 
@@ -233,6 +234,7 @@ static int open_destination(struct resize *resize)
 		code = choose_size(resize, 0) ?: backing_begin(file, to->path);
 		if (code)
 			return code;
+		file->for_copy = true;
 		code = check_destination(resize, file->fd, file->size) ?:
 		       backing_allocate(file, resize->copy.ring_size);
 		if (code)
@@ -394,7 +396,8 @@ static int resize_run(const struct args *args)
 	       edit_lock(conf->path, &lock);
 	if (!code) {
 		/* Another command may have changed the file while it had the lock. */
-		code = conf_read(args->word[0], conf) ?: change_and_start(resize);
+		code = conf_read(args->word[0], conf) ?: unit_refuse_masked(conf) ?:
+		       change_and_start(resize);
 		close(lock);
 	}
 	free(resize->from.live);

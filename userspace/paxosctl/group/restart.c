@@ -56,6 +56,13 @@ bool restart_find_file(const struct ipc_status *status, char path[PATH_MAX])
 	return path[0];
 }
 
+bool restart_has_file(const struct ipc_status *status)
+{
+	char path[PATH_MAX];
+
+	return restart_find_file(status, path) && !access(path, F_OK);
+}
+
 /* Other differences are what a restart is for, or do not keep the peers away. */
 static bool prevents_return(const struct difference *difference)
 {
@@ -110,7 +117,7 @@ static bool loses_peer(const struct conf *conf, const struct ipc_status *status,
 		return false;
 	if (!listed)
 		return peer->recorded.family || has_first_members(status);
-	return !listed->error && !address_equal(&listed->address, &peer->first) &&
+	return !address_equal(&listed->address, &peer->first) &&
 	       !address_equal(&listed->address, &peer->address) &&
 	       !address_equal(&listed->second, &peer->address);
 }
@@ -123,7 +130,7 @@ static int check_peers(const struct conf *conf, const struct ipc_status *status)
 		if (at->voter && peer_is_up(at) && loses_peer(conf, status, at) &&
 		    ++lost + quorum_need(status) > status->voters)
 			return conf_fail(conf, EXIT_REFUSED, 0,
-					 "the addresses of too many voters are missing or changed; see paxosctl config diff");
+					 "the addresses of too many voters are missing, changed or do not resolve; see paxosctl config diff");
 	return EXIT_DONE;
 }
 
