@@ -64,8 +64,7 @@ static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 			       r->admission.forgotten_by);
 		else
 			append(v, "forgotten: this disk has lost durable state");
-		append(v, "; replace it (`member replace %u`), or salvage if no quorum remains",
-		       r->settings.node);
+		append(v, "; replace it, or recover the group if no quorum remains");
 	} else if (paxos_removed(r)) {
 		append(v,
 		       "removed: node %u was removed, and its id cannot be reused; stop this node",
@@ -102,7 +101,7 @@ static u16 explain_refused(const struct paxos_replica *r, struct paxos_view *v)
 	if (r->admission.refused_why != PAXOS_REFUSED_UNKNOWN || (r->settings.join && r->confirmed))
 		return 0;
 	if (r->settings.join) {
-		append(v, "joining: waiting for `member add %u`", own);
+		append(v, "joining: waiting to be added as node %u", own);
 		return PAXOS_REASON_JOIN_WAITING;
 	}
 	append(v, "node %u refused this node: its configuration has no node %u", by, own);
@@ -124,8 +123,7 @@ static u16 explain_joining(const struct paxos_replica *r, struct paxos_view *v)
 		behind |= r->peer[i].commit > r->commit;
 	}
 	if (!contact) {
-		append(v,
-		       "joining: no member replies; check the peer addresses, and run `member add %u` on a member",
+		append(v, "joining: no member replies to node %u; check the peer addresses",
 		       r->settings.node);
 		return PAXOS_REASON_JOIN_NO_CONTACT;
 	}
@@ -133,7 +131,7 @@ static u16 explain_joining(const struct paxos_replica *r, struct paxos_view *v)
 		append(v, "joining: fetching the log");
 		return PAXOS_REASON_JOIN_FETCHING;
 	}
-	append(v, "joining: caught up, and waiting for `member add %u`", r->settings.node);
+	append(v, "joining: caught up, and waiting to be added as node %u", r->settings.node);
 	return PAXOS_REASON_JOIN_WAITING;
 }
 

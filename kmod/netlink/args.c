@@ -94,7 +94,7 @@ int paxos_nl_no_group(struct net *net, const char *name, const struct nlattr *at
 		      struct netlink_ext_ack *extack)
 {
 	paxos_extack(extack, attr, paxos_group_is_being_added(net, name) ? PAXOS_GROUP_BEING_ADDED :
-		     "no group %s here: see paxosctl group list", name);
+		     "no group %s here: see paxosctl status", name);
 	return -ENOENT;
 }
 

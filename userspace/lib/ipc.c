@@ -137,7 +137,7 @@ const char *ipc_error_text(struct ipc *ipc, int error)
 	case -EPERM:
 		return "not permitted: needs CAP_NET_ADMIN in this network namespace (run as root)";
 	case -ENOENT:
-		snprintf(ipc->text, sizeof(ipc->text), "no group %s here: see paxosctl group list",
+		snprintf(ipc->text, sizeof(ipc->text), "no group %s here: see paxosctl status",
 			 ipc->group);
 		return ipc->text;
 	case -ESHUTDOWN:
