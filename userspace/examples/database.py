@@ -36,7 +36,7 @@ import sqlite3
 import sys
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from typing import Any
 
 import paxos.aio
@@ -61,6 +61,9 @@ MIGRATIONS = {
     3: "CREATE TRIGGER _clients BEFORE INSERT ON _clients WHEN new.version < 3"
        " BEGIN SELECT RAISE(ABORT, 'the database needs a newer database.py'); END"}
 REFUSED_BY_VERSION_1 = r'{"error": "(not authorized|the statement is not deterministic)'
+# The complaints of PRAGMA integrity_check about a well-formed index that does not match its table.
+STALE_INDEX = (r"(?s)(?:row \d+ (?:missing|values differ) from|wrong # of entries in|non-unique"
+               r" entry in) index (.*)|index (.*) stores an imprecise floating-point value")
 WAL_MAX = 8 << 20
 
 
@@ -77,25 +80,32 @@ def open_writer(path: str) -> Writer:
     return Version2(path) if upgraded else Version1(path)
 
 
-def check_integrity(db: sqlite3.Connection, table: str | None = None) -> None:
-    """The digest reads no index. A row that violates a constraint does so on every host."""
+def check_integrity(db: sqlite3.Connection, table: str | None = None) -> set[str]:
+    """Return the stale indexes, which the digest cannot find, or raise Damaged.
+
+    SQLite can leave an index stale on every host. A row that violates a constraint does so too.
+    """
     db.execute("PRAGMA ignore_check_constraints = ON")
     scope = 2**31 - 1 if table is None else quote(table)    # a number limits the complaints
+    stale: set[str] = set()
     try:
         for (text,) in db.execute(f"PRAGMA integrity_check({scope})"):
-            if not re.match(r"ok$|\S+ value in ", text):
+            if match := re.match(STALE_INDEX, text):
+                stale.add(match[1] or match[2] or "")
+            elif not re.match(r"ok$|\S+ value in ", text):
                 raise Damaged(" ".join(text.splitlines()[:2]))
     except sqlite3.Error as error:
         if code(error) not in REJECTIONS:
             raise
         if table is None:       # a generated column that fails must not hide the other tables
             for (name,) in db.execute("SELECT name FROM sqlite_schema WHERE type = 'table'"):
-                check_integrity(db, name)
+                stale |= check_integrity(db, name)
+    return stale
 
 
-def check_snapshot(path: str) -> None:
+def check_snapshot(path: str) -> set[str]:
     with closing(connect(path, "ro&immutable=1")) as db:    # creates no -wal file
-        check_integrity(db)
+        return check_integrity(db)
 
 
 @contextmanager
@@ -158,9 +168,11 @@ class Database(paxos.DiskStateMachine[str]):
     def __init__(self, path: str) -> None:
         self.path, self.wal = path, Wal(path)
         self.damage = ""
-        self.on_damage: Callable[[], object] = lambda: None     # called in any thread
+        self.suspect = False    # a save has found a stale index, so the rows could be wrong
+        self.close_replica: Callable[[], object] = lambda: None     # called in any thread
         with self.intact(), closing(connect(path)) as db:
-            check_integrity(db)
+            self.stale = check_integrity(db)    # these indexes have yet to be rebuilt
+            self.known = set(self.stale)        # these were stale before the rows were compared
             if not db.execute("SELECT 1 FROM sqlite_schema").fetchone():
                 db.executescript(SCHEMA)
             self.file = os.stat(path)
@@ -168,7 +180,7 @@ class Database(paxos.DiskStateMachine[str]):
 
     @contextmanager
     def intact(self) -> Iterator[None]:
-        """After one use of the database has found damage, every use fails."""
+        """After one use of the database has found damage, every use fails until recover()."""
         if self.damage:
             raise Damaged(self.damage)
         try:
@@ -178,8 +190,29 @@ class Database(paxos.DiskStateMachine[str]):
                 raise
             self.damage = (f"{self.path} is damaged ({error}): if another host has the state, move"
                            " it aside with its -wal and -shm files and the directory, and restart")
-            self.on_damage()
+            self.close_replica()
             raise Damaged(self.damage) from error
+
+    def rebuild_here(self, index: str) -> None:
+        try:
+            with self.wal.lock, closing(connect(self.path, "rw")) as db:
+                db.execute(f"REINDEX main.{quote(index)}")
+        except sqlite3.Error as error:
+            print(f"database: cannot rebuild the index {index}: {error}", file=sys.stderr)
+
+    def recover(self) -> None:
+        """Prepare for a new replica, which compares the rows with other hosts, or raise Damaged."""
+        damage, self.damage, self.suspect = self.damage, "", False
+        if damage:      # a write that fails on a stale index keeps the log from rebuilding that
+            self.db.rollback()
+            with self.intact(), closing(connect(self.path, "rw")) as db:
+                for index in (stale := check_integrity(db)):
+                    self.rebuild_here(index)
+                repaired = stale and stale - check_integrity(db)
+            if not repaired:
+                raise Damaged(damage)
+            self.stale |= stale
+        self.known |= self.stale
 
     def use(self, writer: Writer) -> None:
         self.writer, self.db = writer, writer.db
@@ -256,12 +289,22 @@ class Database(paxos.DiskStateMachine[str]):
                 with full_as_enospc(), closing(source), closing(connect(path)) as target:
                     target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
                     source.backup(target)
-                check_snapshot(path)
+                self.allow_sending(check_snapshot(path))
         return copy
+
+    def allow_sending(self, stale: set[str]) -> None:
+        """An index also stops matching if its table loses a write. Only the digest can tell."""
+        self.stale |= stale
+        if new := stale - self.known:
+            self.suspect = True
+            self.close_replica()
+            raise sqlite3.DatabaseError(f"the index {min(new)} is stale, so the rows are compared"
+                                        " with the other hosts before they are saved")
+        self.known = stale
 
     def restore_path(self, path: str) -> Callable[[], None]:
         def copy() -> None:
-            check_snapshot(path)        # older releases save without a check
+            stale = check_snapshot(path)        # older releases save without a check
             with self.wal.lock, closing(open_writer(path).db) as source:
                 source.execute("UPDATE _position SET bytes = ?", [self.position])
                 sizes = {db.execute("PRAGMA page_size").fetchone() for db in (source, self.db)}
@@ -271,6 +314,7 @@ class Database(paxos.DiskStateMachine[str]):
             with closing(self.db):
                 self.use(open_writer(self.path))
             self.db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+            self.stale, self.known = stale, set(stale)
         return copy
 
     def digest(self) -> int:
@@ -322,14 +366,35 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
             return json.dumps(json.loads(reply) | {"hint": hint})
         return reply
 
+    async def reindex() -> None:
+        """A stale index affects writes, so all hosts must rebuild it at the same slot."""
+        async with reindexing:
+            for index in sorted(database.stale):
+                request = {"client": f"reindex {os.urandom(8).hex()}", "sequence": 1,
+                           "write": [[f"REINDEX main.{quote(index)}"]]}
+                reply = await write(request)
+                # The digest covers a client's last reply, and this one depends on SQLite's version.
+                await write(request | {"sequence": 2, "write": []})
+                if "error" in json.loads(reply):    # it may only exceed the limits of a write
+                    database.rebuild_here(index)
+                database.stale.discard(index)
+
+    async def reindex_while_idle() -> None:
+        while True:
+            with suppress(paxos.Error):
+                await reindex()
+            await asyncio.sleep(1)
+
     async def answer(line: bytes) -> str:
         try:
             request = json.loads(line)
             if "write" in request:
+                await reindex()
                 return await write(request)
             if request == {"upgrade": True}:
                 return await upgrade()
             await replica.read()
+            await reindex()
             if "snapshot" in request:
                 await replica.snapshot()
                 return json.dumps({"rows": []})
@@ -348,20 +413,27 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
             except ValueError:
                 writer.write(b'{"error": "the request is longer than 15 MiB"}\n')
 
-    database = Database(file)
-    with exclusive(file):
-        async with paxos.aio.Replica(group, database, directory, verify_storage=True) as replica:
-            loop = asyncio.get_running_loop()
-            database.on_damage = lambda: loop.call_soon_threadsafe(replica.close)
-            if backup:
-                await replica.import_backup(backup)
-            # Since Python 3.12, "async with" would wait until all clients have disconnected.
-            with closing(await asyncio.start_unix_server(serve, socket, limit=15 << 20)):
-                try:
-                    await replica.serve_forever()
-                finally:
-                    if database.damage:
-                        raise Damaged(database.damage)
+    def open_replica() -> paxos.aio.Replica[str]:
+        return paxos.aio.Replica(group, database, directory, verify_storage=True)
+
+    database, reindexing, loop = Database(file), asyncio.Lock(), asyncio.get_running_loop()
+    with exclusive(file), ExitStack() as stack:
+        replica = open_replica()
+        stack.callback(lambda: replica.close())
+        database.close_replica = lambda: loop.call_soon_threadsafe(replica.close)
+        if backup:
+            await replica.import_backup(backup)
+        # Since Python 3.12, "async with" would wait until all clients have disconnected.
+        stack.callback((await asyncio.start_unix_server(serve, socket, limit=15 << 20)).close)
+        stack.callback(asyncio.create_task(reindex_while_idle()).cancel)
+        while True:
+            try:
+                await replica.serve_forever()
+            except paxos.Stopped:
+                if not database.damage and not database.suspect:
+                    raise
+            database.recover()
+            replica = open_replica()
 
 
 if __name__ == "__main__":

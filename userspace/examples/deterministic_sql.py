@@ -451,7 +451,10 @@ class Version3(Version2):
     text = staticmethod(ascii)      # repr() depends on Python's Unicode tables
 
     def execute(self, statement: Any) -> list[Any]:
-        """In an index, SQLite takes an unknown "name" for a string, until that column is added."""
+        """In an index, SQLite takes an unknown "name" for a string, until that column is added.
+
+        Release 0.5.0 rebuilds the index at this point, and later writes depend on that.
+        """
         rows = super().execute(statement)
         for table in self.actions[sqlite3.SQLITE_ALTER_TABLE]:
             for _, column, *_ in self.pragma("table_xinfo", table)[-1:]:

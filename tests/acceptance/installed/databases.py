@@ -86,10 +86,11 @@ def restart_time(one):
     """
     def timed_check(db):
         began = time.monotonic()
-        check(db)
+        stale = check(db)
         example.check_integrity = check
         with open("/tmp/check", "w") as file:
             print(time.monotonic() - began, file=file)
+        return stale
 
     example, times = sys.modules["database"], []
     check, example.check_integrity = example.check_integrity, timed_check

@@ -6,6 +6,7 @@ import contextlib
 import datetime
 import functools
 import importlib.util
+import io
 import itertools
 import json
 import os
@@ -347,23 +348,54 @@ async def damage(hosts, node, name, lost_write):
         os.pwrite(file.fileno(), old if lost_write else bytes(4096), (page - 1) * 4096)
 
 
+def behind_the_index(path, statement):
+    """Change a table but not its index i, as faults of SQLite do on every host."""
+    with contextlib.closing(deterministic_sql.connect(path)) as db:
+        [[sql]] = db.execute("SELECT sql FROM sqlite_schema WHERE name = 'i'")
+        for definition, step in (f"{sql} WHERE 0", statement), (sql, "SELECT 1"):
+            db.execute("PRAGMA writable_schema = ON")
+            db.execute("UPDATE sqlite_schema SET sql = ? WHERE name = 'i'", [definition])
+            db.execute("PRAGMA writable_schema = RESET")
+            db.execute(step)
+
+
+async def break_checks(hosts):
+    """These tables end SQLite's check of the whole database."""
+    for table in "a", "z":
+        await hosts.write(f"CREATE TABLE {table} AS SELECT '{{' AS a",
+                          f"ALTER TABLE {table} ADD b TEXT AS (json(a))")
+
+
+@contextlib.contextmanager
+def expected_differences():
+    """The backend would compare a damaged state when its replica is closed."""
+    with (unittest.mock.patch("logging.Logger.exception"),
+          unittest.mock.patch.object(Handle, "release", Handle.close)):
+        yield
+
+
+async def repeat(hosts, node, **request):
+    """Send a request again, as a client does while a server compares its rows."""
+    for _ in range(3):
+        if not (reply := await hosts.ask(node, **request)).get("retry"):
+            break
+    return reply
+
+
 @case
 async def a_damaged_database_does_not_start_and_is_rebuilt():
-    for lost_write in False, True:
-        async with pair() as hosts:
-            await damage(hosts, 2, "i", lost_write)
-            for table in "a", "z":      # these end SQLite's check of the whole database
-                await hosts.write(f"CREATE TABLE {table} AS SELECT '{{' AS a",
-                                  f"ALTER TABLE {table} ADD b TEXT AS (json(a))")
-            with check.assertRaisesRegex(sqlite3.Error, "2.db is damaged"):
-                await hosts.restart(2)
-            await hosts.restart(1)
-            for suffix in "", "-wal", "-shm":
-                with contextlib.suppress(FileNotFoundError):
-                    os.remove(hosts.path(2) + suffix)
-            shutil.rmtree(hosts.group.directory(2))
-            await hosts.start(2)
-            equal(await hosts.read("SELECT m FROM t WHERE n = 1"), [[2]])
+    async with pair() as hosts:
+        await damage(hosts, 2, "i", lost_write=False)
+        await break_checks(hosts)
+        with check.assertRaisesRegex(sqlite3.Error, "2.db is damaged"):
+            await hosts.restart(2)
+        await hosts.restart(1)
+        for suffix in "", "-wal", "-shm":
+            with contextlib.suppress(FileNotFoundError):
+                os.remove(hosts.path(2) + suffix)
+        shutil.rmtree(hosts.group.directory(2))
+        await hosts.start(2)
+        equal(await hosts.read("SELECT m FROM t WHERE n = 1"), [[2]])
 
 
 @case
@@ -371,11 +403,9 @@ async def damage_stops_a_running_server():
     for request in ({"snapshot": True}, {"read": ["SELECT m FROM t WHERE n = 1"]},
                     transaction("INSERT INTO t VALUES (3, 4)", client="b")):
         async with pair() as hosts:
-            await damage(hosts, 2, "i", lost_write="snapshot" in request)
+            await damage(hosts, 2, "i", lost_write=False)
             _, idle = await asyncio.open_unix_connection(f"{hosts.home}/2.socket")
-            # The backend would compare the damaged state when its replica is closed.
-            with (contextlib.closing(idle), unittest.mock.patch("logging.Logger.exception"),
-                  unittest.mock.patch.object(Handle, "release", Handle.close)):
+            with contextlib.closing(idle), expected_differences():
                 assert (await hosts.ask(2, **request)).get("retry"), request
                 with check.assertRaisesRegex(sqlite3.Error, "2.db is damaged"):
                     await asyncio.wait_for(hosts.tasks.pop(2), 30)
@@ -384,19 +414,129 @@ async def damage_stops_a_running_server():
 
 
 @case
-async def a_damaged_snapshot_is_rejected_and_reindex_repairs_its_source():
+async def a_damaged_snapshot_is_rejected():
     async with running(released_4()) as hosts:
-        await damage(hosts, 1, "i", lost_write=True)
+        await damage(hosts, 1, "i", lost_write=False)
         hosts.machines[1].save_path(saved := f"{hosts.home}/saved")()
         with machine() as one:
             before = one.digest()
-            check.assertRaisesRegex(sqlite3.Error, "index i", one.restore_path(saved))
+            check.assertRaises(sqlite3.DatabaseError, one.restore_path(saved))
             equal(one.digest(), before)
-        await hosts.stop(1)
-        with contextlib.closing(sqlite3.connect(hosts.path(1))) as db:
-            db.execute("REINDEX")
-        await hosts.start(1)
-        equal(await hosts.read("SELECT m FROM t WHERE n = 1", 1), [[2]])
+
+
+@case
+async def a_stale_index_of_one_host_is_rebuilt_before_it_is_read():
+    for steps in deterministic_sql.STEPS_MAX, 1000:     # too few for the write that rebuilds it
+        async with pair() as hosts:
+            await damage(hosts, 2, "i", lost_write=True)
+            await hosts.write("WITH s(i) AS (SELECT 5 UNION ALL SELECT i + 1 FROM s WHERE i < 250)"
+                              " INSERT INTO t SELECT i, i FROM s")
+            await break_checks(hosts)
+            with unittest.mock.patch.object(deterministic_sql, "STEPS_MAX", steps):
+                await hosts.restart(2)
+                equal(await hosts.read("SELECT m FROM t WHERE n = 1"), [[2]])
+
+
+@case
+async def wrong_rows_that_look_like_a_stale_index_are_neither_served_nor_sent():
+    for request in None, {"snapshot": True}, transaction("DELETE FROM t WHERE m = 0", client="b"):
+        async with pair() as hosts:
+            await hosts.write("CREATE TABLE t(n, m)", "CREATE INDEX i ON t(n)",
+                              "INSERT INTO t VALUES (1, 2)")
+            await hosts.restart(1)      # so that it is confirmed
+            await hosts.read("SELECT 1", 1)
+            await hosts.read("SELECT 1")
+            behind_the_index(hosts.path(2), "UPDATE t SET n = 7, m = 0")
+            with expected_differences(), check.assertRaisesRegex(paxos.Stopped, "storage differs"):
+                if request:
+                    assert (await hosts.ask(2, **request)).get("retry"), request
+                else:
+                    await hosts.restart(2)
+                await asyncio.wait_for(hosts.tasks.pop(2), 30)
+            assert not (hosts.group.directory(2) / "snapshot").exists()
+            equal(await hosts.write("SELECT * FROM t"), [[1, 2]])
+
+
+@contextlib.asynccontextmanager
+async def stale_everywhere(*programs, index="INDEX"):
+    """The rows are (1, 1) and (1, 2), but the index finds only the first for n = 1."""
+    async with running(*programs) as hosts:
+        await hosts.write("CREATE TABLE t(n, m)", f"CREATE {index} i ON t(n)",
+                          "INSERT INTO t VALUES (1, 1), (2, 2)")
+        for node in hosts.tasks:
+            await hosts.read("SELECT 1", node)
+        for node in hosts.tasks:
+            behind_the_index(hosts.path(node), "UPDATE t SET n = 1 WHERE m = 2")
+        yield hosts
+
+
+@case
+async def a_stale_index_of_all_hosts_does_not_stop_those_that_send_a_snapshot():
+    for programs in [database], [database, database], [released_4()]:
+        async with stale_everywhere(*programs) as hosts:
+            with unittest.mock.patch("logging.Logger.exception"):
+                for node in hosts.tasks:
+                    equal(await repeat(hosts, node, snapshot=True), {"rows": []})
+                hosts.group.trim()
+                await hosts.start(3)
+                for node in reversed(hosts.tasks):
+                    equal(await repeat(hosts, node, read=["SELECT m FROM t WHERE n = 1"]),
+                          {"rows": [[[1], [2]]]})
+
+
+@case
+async def a_stale_index_that_keeps_returning_does_not_prevent_a_snapshot():
+    async with stale_everywhere(database) as hosts:
+        plain, numbers = hosts.machines[1].save_path, itertools.count(10)
+
+        def save_path(path):
+            behind_the_index(hosts.path(1), f"UPDATE t SET n = {next(numbers)}")
+            return plain(path)
+
+        hosts.machines[1].save_path = save_path
+        with unittest.mock.patch("logging.Logger.exception"):
+            equal(await repeat(hosts, 1, snapshot=True), {"rows": []})
+
+
+@case
+async def all_hosts_rebuild_a_stale_index_at_the_same_slot():
+    update = "UPDATE t SET m = m + 10 WHERE n = 1"
+    for other in database, released_4():
+        async with stale_everywhere(other, database) as hosts:
+            await hosts.stop(2)
+            await hosts.write(update)       # host 2 must replay this with the stale index
+            await hosts.start(2)
+            while hosts.machines[2].stale:      # no client asks it
+                assert not hosts.tasks[2].done()
+                await asyncio.sleep(0.001)
+            await hosts.write(update)
+            for node in 1, 2:
+                equal(await hosts.read("SELECT m FROM t", node), [[21], [12]])
+
+
+@case
+async def a_write_that_fails_on_a_stale_index_stops_no_host():
+    async with stale_everywhere(database, database) as hosts:
+        with expected_differences():
+            equal(await repeat(hosts, 1, **transaction("DELETE FROM t WHERE m = 2 RETURNING m")),
+                  {"rows": [[[2]]]})
+        equal(await repeat(hosts, 2, read=["PRAGMA integrity_check"]), {"rows": [[["ok"]]]})
+
+
+@case
+async def a_stale_index_that_cannot_be_rebuilt_stops_no_host():
+    with contextlib.redirect_stderr(io.StringIO()) as errors:
+        async with stale_everywhere(database, database, index="UNIQUE INDEX") as hosts:
+            await hosts.read("SELECT 1", 1)
+            # The same rebuild succeeds on host 1, as it can with another version of SQLite.
+            hosts.machines[1].writer.execute = lambda statement: []
+            await hosts.restart(2)
+            equal(await hosts.read("SELECT m FROM t"), [[1], [2]])
+            await hosts.restart(1)
+            equal(await hosts.ask(2, snapshot=True), {"rows": []})
+            await hosts.write("DROP INDEX i", "UPDATE t SET n = m", "CREATE UNIQUE INDEX i ON t(n)")
+            equal(await hosts.read("PRAGMA integrity_check"), [["ok"]])
+    assert "cannot rebuild the index i: UNIQUE constraint failed" in errors.getvalue()
 
 
 @case
