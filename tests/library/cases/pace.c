@@ -170,6 +170,23 @@ CASE(pace_a_host_that_is_declined_late_stops_serving)
 	expect(c->error, -EILSEQ);
 }
 
+CASE(pace_limits_the_digests_for_starts_that_a_host_has_missed)
+{
+	unsigned char entry[ENTRY_HEAD_BYTES];
+
+	start_slow_servers();
+	host_close(c);
+	node_stop(node_of(c));
+	marker_write_start(entry);
+	for (int i = 0; i < 10; i++)
+		group_append(entry, sizeof(entry), 0, 0);
+	world_run(20 * DIGEST_US);
+	node_of(c)->lag_us = SECOND;
+	node_start(node_of(c), 0);
+	start(c);
+	require(c->digested <= 3 && !c->paxos->verify.doubt.exists);
+}
+
 CASE(pace_does_not_delay_a_command)
 {
 	unsigned char entry[ENTRY_HEAD_BYTES];

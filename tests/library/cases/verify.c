@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "cases.h"
-#include "machine/marker.h"
+#include "machine/machine.h"
 
 /* Node 3 runs no program unless @hosts is 3. */
 static void start_servers(unsigned int hosts, bool stored)
@@ -81,6 +81,47 @@ CASE(verify_a_storage_that_differs_is_never_served)
 	require(reason_has(a, "differed"));
 	compare();
 	require(!reason_has(a, "differed"));
+}
+
+CASE(verify_does_not_depend_on_the_clock)
+{
+	start_servers(2, true);
+	a->process.ahead_us = 900 * SECOND;
+	restart_damaged(b);
+	await(b->error || host_info(b).ready);
+	expect(b->error, -EILSEQ);
+}
+
+/* Versions 0.4.0 and 0.5.0 put their clock into the marker of a start. */
+CASE(verify_answers_an_older_host_whose_clock_is_slow)
+{
+	struct entry_head head = { .kind = ENTRY_BATCH, .part = MARKER_DIGEST };
+	unsigned char entry[ENTRY_HEAD_BYTES];
+
+	start_servers(2, true);
+	world_run(3 * SECOND);
+	a->process.ahead_us = 900 * SECOND;
+	for (head.number = 10000; head.number <= 10001; head.number++) {
+		head.clock_ms = time_us / MS;
+		entry_write_head(entry, &machine_format, &head);
+		group_append(entry, sizeof(entry), 0, 0);
+		world_run(SECOND);
+		expect(node_of(a)->report.report.digest_slot, group.chosen);
+	}
+}
+
+CASE(verify_is_answered_by_an_older_host_whose_clock_is_fast)
+{
+	unsigned char entry[ENTRY_HEAD_BYTES];
+	struct reader reader = { entry, sizeof(entry), false };
+	struct entry_head head;
+
+	marker_write_start(entry);
+	require(entry_read_head(&reader, &machine_format, &head));
+	/* This is when versions 0.4.0 and 0.5.0 let it expire. */
+	require(head.clock_ms + head.number + 600000 > INT64_MAX);
+	/* It must not be the first match of paxosctl log --since. */
+	require(head.clock_ms <= 0);
 }
 
 CASE(verify_a_refusal_outlasts_restarts_until_it_is_overruled)

@@ -274,6 +274,8 @@ ssize_t system_getrandom(void *data, size_t size, unsigned int flags)
 
 int system_clock_gettime(clockid_t clock, struct timespec *now)
 {
-	*now = (struct timespec) { time_us / SECOND, time_us % SECOND * 1000 };
+	uint64_t us = time_us + (clock == CLOCK_REALTIME && process ? process->ahead_us : 0);
+
+	*now = (struct timespec) { us / SECOND, us % SECOND * 1000 };
 	return 0;
 }

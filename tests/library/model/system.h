@@ -21,6 +21,7 @@ struct process {
 	unsigned int fuse;
 	bool dead;
 	uint64_t read_us;	/* the time that pread() takes */
+	uint64_t ahead_us;	/* the error of the wall clock */
 
 	size_t memory, peak_memory;
 	int descriptors;

@@ -5,10 +5,15 @@
 #include "../clock.h"
 #include "machine.h"
 
-#define CLOCK_SKEW_MS 600000	/* between hosts; a greater one can leave a marker unanswered */
+#define CLOCK_SKEW_MS 600000	/* between hosts; a greater one can leave a command unanswered */
 /* These timeouts distinguish the marker of a start from that of a command. */
 #define OLD_START_MS 10000	/* version 0.4.0, which does not wait for its turn */
 #define START_MS 10001
+/*
+ * The time in the marker of a start.  Versions up to 0.5.0 let that marker expire too, but compare
+ * without a sign, so they take this for the far future.  A search of the log by time skips it.
+ */
+#define NO_TIME_MS (-1000000)
 
 static uint64_t wall_clock_ms(void)
 {
@@ -24,13 +29,13 @@ static bool is_start(uint64_t timeout_ms)
 }
 
 static void encode(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request request,
-		   uint16_t node, uint32_t timeout_ms)
+		   uint16_t node, uint32_t timeout_ms, int64_t clock_ms)
 {
 	const struct entry_head head = {
 		.kind = ENTRY_BATCH,
 		.origin = node,
 		.number = timeout_ms,
-		.clock_ms = wall_clock_ms(),
+		.clock_ms = clock_ms,
 		.part = request,
 	};
 
@@ -40,12 +45,13 @@ static void encode(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request re
 void marker_write(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request request,
 		  uint16_t node, uint32_t timeout_ms)
 {
-	encode(entry, request, node, is_start(timeout_ms) ? START_MS + 1 : timeout_ms);
+	encode(entry, request, node, is_start(timeout_ms) ? START_MS + 1 : timeout_ms,
+	       wall_clock_ms());
 }
 
 void marker_write_start(unsigned char entry[ENTRY_HEAD_BYTES])
 {
-	encode(entry, MARKER_DIGEST, 0, START_MS);
+	encode(entry, MARKER_DIGEST, 0, START_MS, NO_TIME_MS);
 }
 
 void marker_open(struct paxos *paxos)
@@ -56,7 +62,10 @@ void marker_open(struct paxos *paxos)
 	memcpy(paxos->markers.old_log, status->lineage.id, sizeof(status->lineage.id));
 }
 
-/* A host that catches up has only the clock to tell it which markers are old. */
+/*
+ * A host that catches up has only the clock to tell it which markers are old.  The marker of a
+ * start never expires, because a host that gets no answer serves unverified.
+ */
 static bool is_old(const struct paxos *paxos, uint64_t slot, const struct entry_head *head)
 {
 	const struct markers *markers = &paxos->markers;
@@ -64,6 +73,8 @@ static bool is_old(const struct paxos *paxos, uint64_t slot, const struct entry_
 	if (slot <= markers->old_slot &&
 	    !memcmp(markers->old_log, paxos->replica.log, sizeof(markers->old_log)))
 		return true;
+	if (is_start(head->number))
+		return false;
 	return wall_clock_ms() > head->clock_ms + head->number + CLOCK_SKEW_MS;
 }
 

@@ -68,7 +68,9 @@ static bool would_decline(const struct paxos *paxos, bool waits)
 	if (!waits)
 		return verify->turn.waited || pace_is_resting(paxos) ||
 		       now_us() < paxos->pace.waiter_us;
-	return verify->phase == VERIFY_IDLE && pace_is_resting(paxos);
+	/* The log that a starting host replays may have the markers of a long restart loop. */
+	return (verify->phase == VERIFY_IDLE ||
+		paxos->replica.applied < paxos->recovery.ready_slot) && pace_is_resting(paxos);
 }
 
 void turn_answer(struct paxos *paxos, uint64_t slot, bool waits)
