@@ -155,6 +155,21 @@ CASE(pace_a_declined_host_waits_instead_of_serving)
 	expect(c->error, -EILSEQ);
 }
 
+CASE(pace_a_waiting_host_reports_the_reason)
+{
+	const struct ipc_report *report = &node_of(b)->report.report;
+
+	start_slow_servers();
+	restart(c);
+	catch_up(c);
+	restart(b);
+	await(reason_has(b, "have time"));
+	world_run(SECOND);
+	require(!report->ready && strstr(report->error, "have time"));
+	await(report->ready);
+	require(!report->error[0]);
+}
+
 CASE(pace_a_host_that_is_declined_late_stops_serving)
 {
 	start_slow_servers();

@@ -9,6 +9,8 @@
 #include "../log/fork.h"
 #include "machine.h"
 
+#define WAITING "waiting until the other hosts have time to compare the state"
+
 int machine_refuse(struct paxos *paxos, int error, const char *format, ...)
 {
 	va_list arguments;
@@ -98,6 +100,11 @@ static const char *last_problem(const struct paxos *paxos)
 	return paxos->receiver.problem[0] ? paxos->receiver.problem : machine_warning(paxos);
 }
 
+static bool waits_for_peers(const struct paxos *paxos)
+{
+	return paxos->verify.phase == VERIFY_DUE && paxos->verify.turn.waited;
+}
+
 static void describe_recovery(const struct paxos *paxos, char *why, size_t size)
 {
 	const struct receiver *receiver = &paxos->receiver;
@@ -129,8 +136,8 @@ bool machine_ready(const struct paxos *paxos, char *why, size_t size)
 	else if (paxos->replica.applied < paxos->recovery.ready_slot)
 		snprintf(why, size, "replaying the log: slot %" PRIu64 " of %" PRIu64,
 			 paxos->replica.applied, paxos->recovery.ready_slot);
-	else if (paxos->verify.phase == VERIFY_DUE && paxos->verify.turn.waited)
-		snprintf(why, size, "waiting until the other hosts have time to compare the state");
+	else if (waits_for_peers(paxos))
+		snprintf(why, size, WAITING);
 	else if (!machine_serves(paxos))
 		snprintf(why, size, "comparing the state with the other hosts");
 	else
@@ -166,6 +173,8 @@ void machine_report(struct paxos *paxos)
 		.digest = paxos->verify.last.digest,
 	};
 
+	if (!error[0] && waits_for_peers(paxos))
+		error = WAITING;
 	memcpy(report.error, error, strnlen(error, sizeof(report.error) - 1));
 	reporter_update(&paxos->reporter, &report, paxos->now_us);
 }
