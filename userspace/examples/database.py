@@ -61,10 +61,12 @@ MIGRATIONS = {
     3: "CREATE TRIGGER _clients BEFORE INSERT ON _clients WHEN new.version < 3"
        " BEGIN SELECT RAISE(ABORT, 'the database needs a newer database.py'); END"}
 REFUSED_BY_VERSION_1 = r'{"error": "(not authorized|the statement is not deterministic)'
+FAILS_ON_INDEX = 'the write fails on a stale index: see "A stale index" in python.md'
 # The complaints of PRAGMA integrity_check about a well-formed index that does not match its table.
 STALE_INDEX = (r"(?s)(?:row \d+ (?:missing|values differ) from|wrong # of entries in|non-unique"
                r" entry in) index (.*)|index (.*) stores an imprecise floating-point value")
 WAL_MAX = 8 << 20
+READ = b"read"      # stands for any read, and is not a write that could fail
 
 
 class Damaged(sqlite3.DatabaseError):
@@ -168,6 +170,8 @@ class Database(paxos.DiskStateMachine[str]):
     def __init__(self, path: str) -> None:
         self.path, self.wal = path, Wal(path)
         self.damage = ""
+        self.failed: bytes | None = None    # what met the damage: a write's value, READ, or neither
+        self.retried: bytes | None = None   # the last write for which recover() has done all it can
         self.suspect = False    # a save has found a stale index, so the rows could be wrong
         self.close_replica: Callable[[], object] = lambda: None     # called in any thread
         with self.intact(), closing(connect(path)) as db:
@@ -179,7 +183,7 @@ class Database(paxos.DiskStateMachine[str]):
             self.use(open_writer(path))
 
     @contextmanager
-    def intact(self) -> Iterator[None]:
+    def intact(self, use: bytes | None = None) -> Iterator[None]:
         """After one use of the database has found damage, every use fails until recover()."""
         if self.damage:
             raise Damaged(self.damage)
@@ -188,6 +192,7 @@ class Database(paxos.DiskStateMachine[str]):
         except sqlite3.Error as error:
             if code(error) not in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
                 raise
+            self.failed = use
             self.damage = (f"{self.path} is damaged ({error}): if another host has the state, move"
                            " it aside with its -wal and -shm files and the directory, and restart")
             self.close_replica()
@@ -203,13 +208,18 @@ class Database(paxos.DiskStateMachine[str]):
     def recover(self) -> None:
         """Prepare for a new replica, which compares the rows with other hosts, or raise Damaged."""
         damage, self.damage, self.suspect = self.damage, "", False
-        if damage:      # a write that fails on a stale index keeps the log from rebuilding that
+        if damage:
+            if self.failed in (None, self.retried):
+                raise Damaged(damage)
             self.db.rollback()
+            self.db.execute("PRAGMA shrink_memory")     # a cached page could be the wrong one
             with self.intact(), closing(connect(self.path, "rw")) as db:
-                for index in (stale := check_integrity(db)):
+                stale = check_integrity(db)
+            if self.failed != READ:     # a write that fails keeps the log from rebuilding an index
+                self.retried = self.failed
+                for index in stale:
                     self.rebuild_here(index)
-                repaired = stale and stale - check_integrity(db)
-            if not repaired:
+            elif not stale:
                 raise Damaged(damage)
             self.stale |= stale
         self.known |= self.stale
@@ -222,7 +232,7 @@ class Database(paxos.DiskStateMachine[str]):
             "SELECT 1 FROM _clients LIMIT 1").fetchone()
 
     def apply(self, value: bytes) -> str:
-        with self.intact(), self.wal.lock:
+        with self.intact(value), self.wal.lock:
             if value in (UPGRADE, UPGRADE_3):
                 return self.upgrade(2 if value == UPGRADE else 3)
             return self.write(value)
@@ -248,7 +258,13 @@ class Database(paxos.DiskStateMachine[str]):
             self.db.execute("UPDATE _position SET bytes = ?", [self.position])
 
         self.unused = False
-        return self.writer.write(statements, request, record)
+        try:
+            return self.writer.write(statements, request, record)
+        except sqlite3.Error as error:
+            if value != self.retried or error.sqlite_errorcode != sqlite3.SQLITE_CORRUPT_INDEX:
+                raise
+        # The file has passed its check, so the other hosts should fail too. The digest will tell.
+        return self.writer.record_error(json.dumps({"error": FAILS_ON_INDEX}), record)
 
     def upgrade(self, version: int) -> str:
         if self.writer.version == 1:
@@ -328,7 +344,7 @@ class Database(paxos.DiskStateMachine[str]):
 
     def query(self, statement: Any) -> str:
         self.check_file()
-        with self.intact(), self.wal.reading():
+        with self.intact(READ), self.wal.reading():
             return Reader(self.path).read(statement)
 
 

@@ -259,6 +259,10 @@ class Writer(Session):
             except sqlite3.IntegrityError as error:     # a deferred foreign key
                 self.db.rollback()
                 reply = self.reject(error)
+        return self.record_error(reply, record)
+
+    def record_error(self, reply: str, record: Callable[[str], None]) -> str:
+        self.db.rollback()
         self.db.execute("BEGIN IMMEDIATE")
         record(reply)
         self.db.commit()

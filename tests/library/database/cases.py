@@ -524,6 +524,51 @@ async def a_write_that_fails_on_a_stale_index_stops_no_host():
 
 
 @case
+async def a_write_that_makes_an_index_stale_and_fails_on_it_stops_no_host():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(n)", "INSERT INTO t VALUES (1)")
+        await hosts.read("SELECT 1")
+        for one in hosts.machines.values():     # as a fault of SQLite, it changes its result
+            one.db.create_function("unstable", 1, lambda _, n=itertools.count(): next(n),
+                                   deterministic=True)
+        with expected_differences():
+            reply = await repeat(hosts, 1, **transaction("CREATE INDEX i ON t(unstable(n))",
+                                                         "DELETE FROM t WHERE n = 1"))
+        assert "stale index" in reply["error"] and "retry" not in reply, reply
+        equal(await repeat(hosts, 2, read=["SELECT n FROM t"]), {"rows": [[[1]]]})
+
+
+@case
+async def a_write_that_fails_again_for_another_reason_stops_its_host():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(n)")
+        await hosts.read("SELECT 1")
+        hosts.machines[2].writer.execute = unittest.mock.Mock(side_effect=database.Damaged)
+        with expected_differences(), check.assertRaisesRegex(sqlite3.Error, "2.db is damaged"):
+            await hosts.write("INSERT INTO t VALUES (1)")
+            await asyncio.wait_for(hosts.tasks.pop(2), 30)
+
+
+@case
+async def a_read_that_fails_on_a_stale_index_does_not_split_the_hosts():
+    def write_meanwhile(one=database.Database.recover):
+        one(hosts.machines[2])
+        with paxos.Submitter(hosts.group.name(3)) as submitter:
+            submitter.submit(database.stamp(transaction("UPDATE t SET m = 0 WHERE n = 1")))
+
+    async with stale_everywhere(database, database) as hosts:
+        await hosts.write("INSERT INTO t VALUES (3, 3)")
+        await hosts.read("SELECT 1")
+        for node in 1, 2:
+            behind_the_index(hosts.path(node), "DELETE FROM t WHERE m = 3")
+        hosts.machines[2].recover = write_meanwhile
+        with expected_differences():
+            equal(await repeat(hosts, 2, read=["SELECT m FROM t WHERE n = 3"]), {"rows": [[]]})
+        for node in 1, 2:
+            equal(await hosts.read("SELECT m FROM t", node), [[0], [2]])
+
+
+@case
 async def a_stale_index_that_cannot_be_rebuilt_stops_no_host():
     with contextlib.redirect_stderr(io.StringIO()) as errors:
         async with stale_everywhere(database, database, index="UNIQUE INDEX") as hosts:
@@ -534,6 +579,10 @@ async def a_stale_index_that_cannot_be_rebuilt_stops_no_host():
             equal(await hosts.read("SELECT m FROM t"), [[1], [2]])
             await hosts.restart(1)
             equal(await hosts.ask(2, snapshot=True), {"rows": []})
+            with expected_differences():
+                reply = await repeat(hosts, 1, **transaction("DELETE FROM t WHERE m = 2"))
+            assert "stale index" in reply["error"] and "retry" not in reply, reply
+            await repeat(hosts, 2, read=["SELECT 1"])
             await hosts.write("DROP INDEX i", "UPDATE t SET n = m", "CREATE UNIQUE INDEX i ON t(n)")
             equal(await hosts.read("PRAGMA integrity_check"), [["ok"]])
     assert "cannot rebuild the index i: UNIQUE constraint failed" in errors.getvalue()
