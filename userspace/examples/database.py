@@ -173,10 +173,10 @@ class Database(paxos.DiskStateMachine[str]):
         self.failed: bytes | None = None    # what met the damage: a write's value, READ, or neither
         self.retried: bytes | None = None   # the last write for which recover() has done all it can
         self.suspect = False    # a save has found a stale index, so the rows could be wrong
+        self.known: set[str] = set()    # the stale indexes of the last save
         self.close_replica: Callable[[], object] = lambda: None     # called in any thread
         with self.intact(), closing(connect(path)) as db:
             self.stale = check_integrity(db)    # these indexes have yet to be rebuilt
-            self.known = set(self.stale)        # these were stale before the rows were compared
             if not db.execute("SELECT 1 FROM sqlite_schema").fetchone():
                 db.executescript(SCHEMA)
             self.file = os.stat(path)
@@ -222,7 +222,6 @@ class Database(paxos.DiskStateMachine[str]):
             elif not stale:
                 raise Damaged(damage)
             self.stale |= stale
-        self.known |= self.stale
 
     def use(self, writer: Writer) -> None:
         self.writer, self.db = writer, writer.db
@@ -310,13 +309,14 @@ class Database(paxos.DiskStateMachine[str]):
 
     def allow_sending(self, stale: set[str]) -> None:
         """An index also stops matching if its table loses a write. Only the digest can tell."""
+        new = stale - self.stale - self.known   # one that keeps returning must not prevent all saves
         self.stale |= stale
-        if new := stale - self.known:
+        self.known = stale
+        if new:
             self.suspect = True
             self.close_replica()
             raise sqlite3.DatabaseError(f"the index {min(new)} is stale, so the rows are compared"
                                         " with the other hosts before they are saved")
-        self.known = stale
 
     def restore_path(self, path: str) -> Callable[[], None]:
         def copy() -> None:
@@ -330,7 +330,7 @@ class Database(paxos.DiskStateMachine[str]):
             with closing(self.db):
                 self.use(open_writer(self.path))
             self.db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
-            self.stale, self.known = stale, set(stale)
+            self.stale, self.known = stale, set()
         return copy
 
     def digest(self) -> int:

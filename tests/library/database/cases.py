@@ -457,6 +457,20 @@ async def wrong_rows_that_look_like_a_stale_index_are_neither_served_nor_sent():
             equal(await hosts.write("SELECT * FROM t"), [[1, 2]])
 
 
+@case
+async def wrong_rows_are_not_sent_although_their_index_was_stale_at_the_start():
+    async with pair() as hosts:
+        await damage(hosts, 2, "i", lost_write=True)
+        await hosts.restart(1)      # so that it is confirmed
+        await hosts.read("SELECT 1", 1)
+        await hosts.restart(2)
+        await hosts.read("SELECT 1")
+        behind_the_index(hosts.path(2), "UPDATE t SET n = 7")
+        with expected_differences(), check.assertRaisesRegex(paxos.Stopped, "storage differs"):
+            assert (await hosts.ask(2, snapshot=True)).get("retry")
+            await asyncio.wait_for(hosts.tasks.pop(2), 30)
+
+
 @contextlib.asynccontextmanager
 async def stale_everywhere(*programs, index="INDEX"):
     """The rows are (1, 1) and (1, 2), but the index finds only the first for n = 1."""
@@ -578,8 +592,8 @@ async def a_stale_index_that_cannot_be_rebuilt_stops_no_host():
             await hosts.restart(2)
             equal(await hosts.read("SELECT m FROM t"), [[1], [2]])
             await hosts.restart(1)
-            equal(await hosts.ask(2, snapshot=True), {"rows": []})
             with expected_differences():
+                equal(await repeat(hosts, 2, snapshot=True), {"rows": []})
                 reply = await repeat(hosts, 1, **transaction("DELETE FROM t WHERE m = 2"))
             assert "stale index" in reply["error"] and "retry" not in reply, reply
             await repeat(hosts, 2, read=["SELECT 1"])
