@@ -120,8 +120,8 @@ CASE(verify_is_answered_by_an_older_host_whose_clock_is_fast)
 	require(entry_read_head(&reader, &machine_format, &head));
 	/* This is when versions 0.4.0 and 0.5.0 let it expire. */
 	require(head.clock_ms + head.number + 600000 > INT64_MAX);
-	/* It must not be the first match of paxosctl log --since. */
-	require(head.clock_ms <= 0);
+	/* It must not be the first match of paxosctl learn --since. */
+	require(head.clock_ms < 0);
 }
 
 CASE(verify_a_refusal_outlasts_restarts_until_it_is_overruled)

@@ -19,6 +19,13 @@ finds_the_slot() {
 		px 1 learn kv --decode -j | grep -F '"values":[{"value":"SET a good\r\n"}]'
 }
 
+# The marker of a start: kind 1, origin 0, number 10,001, clock -1,000,000, no values, index 1.
+propose_start() {
+	printf 'PXL1\1\0\0\0\0\0\0\0\0\0\0\0\x11\x27\0\0\0\0\0\0' >/tmp/marker
+	printf '\xc0\xbd\xf0\xff\xff\xff\xff\xff\0\0\0\0\1\0\0\0' >>/tmp/marker
+	px 1 propose kv --file /tmp/marker
+}
+
 ignores_the_snapshot() {
 	local slot
 	read -r slot _ </tmp/found && mkdir -p /tmp/empty &&
@@ -26,7 +33,8 @@ ignores_the_snapshot() {
 			px 1 backup kv "$(directory 1)" /tmp/good.backup --through $((slot - 1)) &&
 		px 3 backup kv /tmp/empty /tmp/same.backup --through $((slot - 1)) &&
 		cmp /tmp/good.backup /tmp/same.backup && chmod 644 /tmp/good.backup &&
-		save_and_trim 1 2 && is OK ask 1 SET b 1 &&
+		save_and_trim 1 2 && propose_start && is OK ask 1 SET b 1 &&
+		px 1 learn kv --decode | grep '^[0-9]*  -  node 1  (no values)' &&
 		refuses 0 "are trimmed" px 1 learn kv --since 2001-01-01 &&
 		refuses 2 "earlier backup" px 1 backup kv "$(directory 1)" /tmp/none --through "$slot"
 }

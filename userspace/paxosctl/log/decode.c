@@ -29,13 +29,18 @@ bool decode_entry(const struct ipc_entry *entry, struct decoded *decoded)
 	return head->kind <= ENTRY_IMPORT && !rest.bad && !rest.left;
 }
 
+bool decode_has_time(const struct entry_head *head)
+{
+	return head->clock_ms >= 0;
+}
+
 static void print_prefix(const struct ipc_entry *entry, const struct entry_head *head)
 {
 	time_t seconds = head->clock_ms / 1000;
 	char text[64] = "-";
 	struct tm local;
 
-	if (localtime_r(&seconds, &local))
+	if (decode_has_time(head) && localtime_r(&seconds, &local))
 		strftime(text, sizeof(text), TIME_FORMAT " %z", &local);
 	if (!settings.brief)
 		printf("%" PRIu64 "  %s  node %u  ", entry->slot, text, entry->origin);

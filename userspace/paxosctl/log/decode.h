@@ -14,6 +14,8 @@ struct decoded {
 
 /* False unless @entry is a well-formed entry of libpaxos. */
 bool decode_entry(const struct ipc_entry *entry, struct decoded *decoded);
+/* False for the marker of a start, whose clock is negative. */
+bool decode_has_time(const struct entry_head *head);
 /* Prints one line for each value. */
 void decode_print(const struct ipc_entry *entry, struct decoded decoded);
 /* Adds "time_ms" and "values" to @json. */

@@ -75,7 +75,7 @@ static void seek_time(struct learn *learn, const struct ipc_entry *entry)
 	struct decoded decoded;
 
 	learn->saw_earlier |= entry->slot == 1;
-	if (!decode_entry(entry, &decoded))
+	if (!decode_entry(entry, &decoded) || !decode_has_time(&decoded.head))
 		return;
 	if (decoded.head.clock_ms < learn->since_ms) {
 		learn->saw_earlier = true;
