@@ -448,8 +448,11 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
             except paxos.Stopped:
                 if not database.damage and not database.suspect:
                     raise
+            was_saving = database.suspect
             database.recover()
             replica = open_replica()
+            if was_saving:      # paxosctl backup asks only once
+                stack.callback(asyncio.create_task(answer(b'{"snapshot": true}')).cancel)
 
 
 if __name__ == "__main__":

@@ -513,6 +513,15 @@ async def a_stale_index_that_keeps_returning_does_not_prevent_a_snapshot():
 
 
 @case
+async def a_save_that_finds_a_stale_index_is_repeated():
+    async with stale_everywhere(database) as hosts, asyncio.timeout(30):
+        with expected_differences():
+            assert (await hosts.ask(1, snapshot=True)).get("retry")
+            while not (hosts.group.directory(1) / "snapshot").exists():
+                await asyncio.sleep(0.001)
+
+
+@case
 async def all_hosts_rebuild_a_stale_index_at_the_same_slot():
     update = "UPDATE t SET m = m + 10 WHERE n = 1"
     for other in database, released_4():
@@ -543,7 +552,7 @@ async def a_write_that_makes_an_index_stale_and_fails_on_it_stops_no_host():
         await hosts.write("CREATE TABLE t(n)", "INSERT INTO t VALUES (1)")
         await hosts.read("SELECT 1")
         for one in hosts.machines.values():     # as a fault of SQLite, it changes its result
-            one.db.create_function("unstable", 1, lambda _, n=itertools.count(): next(n),
+            one.db.create_function("unstable", 1, functools.partial(next, itertools.count()),
                                    deterministic=True)
         with expected_differences():
             reply = await repeat(hosts, 1, **transaction("CREATE INDEX i ON t(unstable(n))",
