@@ -36,7 +36,7 @@ import sqlite3
 import sys
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from typing import Any
 
 import paxos.aio
@@ -61,7 +61,12 @@ MIGRATIONS = {
     3: "CREATE TRIGGER _clients BEFORE INSERT ON _clients WHEN new.version < 3"
        " BEGIN SELECT RAISE(ABORT, 'the database needs a newer database.py'); END"}
 REFUSED_BY_VERSION_1 = r'{"error": "(not authorized|the statement is not deterministic)'
+FAILS_ON_INDEX = 'the write fails on a stale index: see "A stale index" in python.md'
+# The complaints of PRAGMA integrity_check about a well-formed index that does not match its table.
+STALE_INDEX = (r"(?s)(?:row \d+ (?:missing|values differ) from|wrong # of entries in|non-unique"
+               r" entry in) index (.*)|index (.*) stores an imprecise floating-point value")
 WAL_MAX = 8 << 20
+READ = b"read"      # stands for any read, and is not a write that could fail
 
 
 class Damaged(sqlite3.DatabaseError):
@@ -77,25 +82,32 @@ def open_writer(path: str) -> Writer:
     return Version2(path) if upgraded else Version1(path)
 
 
-def check_integrity(db: sqlite3.Connection, table: str | None = None) -> None:
-    """The digest reads no index. A row that violates a constraint does so on every host."""
+def check_integrity(db: sqlite3.Connection, table: str | None = None) -> set[str]:
+    """Return the stale indexes, which the digest cannot find, or raise Damaged.
+
+    SQLite can leave an index stale on every host. A row that violates a constraint does so too.
+    """
     db.execute("PRAGMA ignore_check_constraints = ON")
     scope = 2**31 - 1 if table is None else quote(table)    # a number limits the complaints
+    stale: set[str] = set()
     try:
         for (text,) in db.execute(f"PRAGMA integrity_check({scope})"):
-            if not re.match(r"ok$|\S+ value in ", text):
+            if match := re.match(STALE_INDEX, text):
+                stale.add(match[1] or match[2] or "")
+            elif not re.match(r"ok$|\S+ value in ", text):
                 raise Damaged(" ".join(text.splitlines()[:2]))
     except sqlite3.Error as error:
         if code(error) not in REJECTIONS:
             raise
         if table is None:       # a generated column that fails must not hide the other tables
             for (name,) in db.execute("SELECT name FROM sqlite_schema WHERE type = 'table'"):
-                check_integrity(db, name)
+                stale |= check_integrity(db, name)
+    return stale
 
 
-def check_snapshot(path: str) -> None:
+def check_snapshot(path: str) -> set[str]:
     with closing(connect(path, "ro&immutable=1")) as db:    # creates no -wal file
-        check_integrity(db)
+        return check_integrity(db)
 
 
 @contextmanager
@@ -158,17 +170,21 @@ class Database(paxos.DiskStateMachine[str]):
     def __init__(self, path: str) -> None:
         self.path, self.wal = path, Wal(path)
         self.damage = ""
-        self.on_damage: Callable[[], object] = lambda: None     # called in any thread
+        self.failed: bytes | None = None    # what met the damage: a write's value, READ, or neither
+        self.retried: bytes | None = None   # the last write for which recover() has done all it can
+        self.suspect = False    # a save has found a stale index, so the rows could be wrong
+        self.known: set[str] = set()    # the stale indexes of the last save
+        self.close_replica: Callable[[], object] = lambda: None     # called in any thread
         with self.intact(), closing(connect(path)) as db:
-            check_integrity(db)
+            self.stale = check_integrity(db)    # these indexes have yet to be rebuilt
             if not db.execute("SELECT 1 FROM sqlite_schema").fetchone():
                 db.executescript(SCHEMA)
             self.file = os.stat(path)
             self.use(open_writer(path))
 
     @contextmanager
-    def intact(self) -> Iterator[None]:
-        """After one use of the database has found damage, every use fails."""
+    def intact(self, use: bytes | None = None) -> Iterator[None]:
+        """After one use of the database has found damage, every use fails until recover()."""
         if self.damage:
             raise Damaged(self.damage)
         try:
@@ -176,10 +192,36 @@ class Database(paxos.DiskStateMachine[str]):
         except sqlite3.Error as error:
             if code(error) not in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
                 raise
+            self.failed = use
             self.damage = (f"{self.path} is damaged ({error}): if another host has the state, move"
                            " it aside with its -wal and -shm files and the directory, and restart")
-            self.on_damage()
+            self.close_replica()
             raise Damaged(self.damage) from error
+
+    def rebuild_here(self, index: str) -> None:
+        try:
+            with self.wal.lock, closing(connect(self.path, "rw")) as db:
+                db.execute(f"REINDEX main.{quote(index)}")
+        except sqlite3.Error as error:
+            print(f"database: cannot rebuild the index {index}: {error}", file=sys.stderr)
+
+    def recover(self) -> None:
+        """Prepare for a new replica, which compares the rows with other hosts, or raise Damaged."""
+        damage, self.damage, self.suspect = self.damage, "", False
+        if damage:
+            if self.failed in (None, self.retried):
+                raise Damaged(damage)
+            self.db.rollback()
+            self.db.execute("PRAGMA shrink_memory")     # a cached page could be the wrong one
+            with self.intact(), closing(connect(self.path, "rw")) as db:
+                stale = check_integrity(db)
+            if self.failed != READ:     # a write that fails keeps the log from rebuilding an index
+                self.retried = self.failed
+                for index in stale:
+                    self.rebuild_here(index)
+            elif not stale:
+                raise Damaged(damage)
+            self.stale |= stale
 
     def use(self, writer: Writer) -> None:
         self.writer, self.db = writer, writer.db
@@ -189,7 +231,7 @@ class Database(paxos.DiskStateMachine[str]):
             "SELECT 1 FROM _clients LIMIT 1").fetchone()
 
     def apply(self, value: bytes) -> str:
-        with self.intact(), self.wal.lock:
+        with self.intact(value), self.wal.lock:
             if value in (UPGRADE, UPGRADE_3):
                 return self.upgrade(2 if value == UPGRADE else 3)
             return self.write(value)
@@ -215,7 +257,13 @@ class Database(paxos.DiskStateMachine[str]):
             self.db.execute("UPDATE _position SET bytes = ?", [self.position])
 
         self.unused = False
-        return self.writer.write(statements, request, record)
+        try:
+            return self.writer.write(statements, request, record)
+        except sqlite3.Error as error:
+            if value != self.retried or error.sqlite_errorcode != sqlite3.SQLITE_CORRUPT_INDEX:
+                raise
+        # The file has passed its check, so the other hosts should fail too. The digest will tell.
+        return self.writer.record_error(json.dumps({"error": FAILS_ON_INDEX}), record)
 
     def upgrade(self, version: int) -> str:
         if self.writer.version == 1:
@@ -256,12 +304,23 @@ class Database(paxos.DiskStateMachine[str]):
                 with full_as_enospc(), closing(source), closing(connect(path)) as target:
                     target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
                     source.backup(target)
-                check_snapshot(path)
+                self.allow_sending(check_snapshot(path))
         return copy
+
+    def allow_sending(self, stale: set[str]) -> None:
+        """An index also stops matching if its table loses a write. Only the digest can tell."""
+        new = stale - self.stale - self.known   # one that keeps returning must not prevent all saves
+        self.stale |= stale
+        self.known = stale
+        if new:
+            self.suspect = True
+            self.close_replica()
+            raise sqlite3.DatabaseError(f"the index {min(new)} is stale, so the rows are compared"
+                                        " with the other hosts before they are saved")
 
     def restore_path(self, path: str) -> Callable[[], None]:
         def copy() -> None:
-            check_snapshot(path)        # older releases save without a check
+            stale = check_snapshot(path)        # older releases save without a check
             with self.wal.lock, closing(open_writer(path).db) as source:
                 source.execute("UPDATE _position SET bytes = ?", [self.position])
                 sizes = {db.execute("PRAGMA page_size").fetchone() for db in (source, self.db)}
@@ -271,6 +330,7 @@ class Database(paxos.DiskStateMachine[str]):
             with closing(self.db):
                 self.use(open_writer(self.path))
             self.db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+            self.stale, self.known = stale, set()
         return copy
 
     def digest(self) -> int:
@@ -284,7 +344,7 @@ class Database(paxos.DiskStateMachine[str]):
 
     def query(self, statement: Any) -> str:
         self.check_file()
-        with self.intact(), self.wal.reading():
+        with self.intact(READ), self.wal.reading():
             return Reader(self.path).read(statement)
 
 
@@ -322,14 +382,35 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
             return json.dumps(json.loads(reply) | {"hint": hint})
         return reply
 
+    async def reindex() -> None:
+        """A stale index affects writes, so all hosts must rebuild it at the same slot."""
+        async with reindexing:
+            for index in sorted(database.stale):
+                request = {"client": f"reindex {os.urandom(8).hex()}", "sequence": 1,
+                           "write": [[f"REINDEX main.{quote(index)}"]]}
+                reply = await write(request)
+                # The digest covers a client's last reply, and this one depends on SQLite's version.
+                await write(request | {"sequence": 2, "write": []})
+                if "error" in json.loads(reply):    # it may only exceed the limits of a write
+                    database.rebuild_here(index)
+                database.stale.discard(index)
+
+    async def reindex_while_idle() -> None:
+        while True:
+            with suppress(paxos.Error):
+                await reindex()
+            await asyncio.sleep(1)
+
     async def answer(line: bytes) -> str:
         try:
             request = json.loads(line)
             if "write" in request:
+                await reindex()
                 return await write(request)
             if request == {"upgrade": True}:
                 return await upgrade()
             await replica.read()
+            await reindex()
             if "snapshot" in request:
                 await replica.snapshot()
                 return json.dumps({"rows": []})
@@ -348,20 +429,30 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
             except ValueError:
                 writer.write(b'{"error": "the request is longer than 15 MiB"}\n')
 
-    database = Database(file)
-    with exclusive(file):
-        async with paxos.aio.Replica(group, database, directory, verify_storage=True) as replica:
-            loop = asyncio.get_running_loop()
-            database.on_damage = lambda: loop.call_soon_threadsafe(replica.close)
-            if backup:
-                await replica.import_backup(backup)
-            # Since Python 3.12, "async with" would wait until all clients have disconnected.
-            with closing(await asyncio.start_unix_server(serve, socket, limit=15 << 20)):
-                try:
-                    await replica.serve_forever()
-                finally:
-                    if database.damage:
-                        raise Damaged(database.damage)
+    def open_replica() -> paxos.aio.Replica[str]:
+        return paxos.aio.Replica(group, database, directory, verify_storage=True)
+
+    database, reindexing, loop = Database(file), asyncio.Lock(), asyncio.get_running_loop()
+    with exclusive(file), ExitStack() as stack:
+        replica = open_replica()
+        stack.callback(lambda: replica.close())
+        database.close_replica = lambda: loop.call_soon_threadsafe(replica.close)
+        if backup:
+            await replica.import_backup(backup)
+        # Since Python 3.12, "async with" would wait until all clients have disconnected.
+        stack.callback((await asyncio.start_unix_server(serve, socket, limit=15 << 20)).close)
+        stack.callback(asyncio.create_task(reindex_while_idle()).cancel)
+        while True:
+            try:
+                await replica.serve_forever()
+            except paxos.Stopped:
+                if not database.damage and not database.suspect:
+                    raise
+            was_saving = database.suspect
+            database.recover()
+            replica = open_replica()
+            if was_saving:      # paxosctl backup asks only once
+                stack.callback(asyncio.create_task(answer(b'{"snapshot": true}')).cancel)
 
 
 if __name__ == "__main__":

@@ -259,6 +259,10 @@ class Writer(Session):
             except sqlite3.IntegrityError as error:     # a deferred foreign key
                 self.db.rollback()
                 reply = self.reject(error)
+        return self.record_error(reply, record)
+
+    def record_error(self, reply: str, record: Callable[[str], None]) -> str:
+        self.db.rollback()
         self.db.execute("BEGIN IMMEDIATE")
         record(reply)
         self.db.commit()
@@ -451,7 +455,10 @@ class Version3(Version2):
     text = staticmethod(ascii)      # repr() depends on Python's Unicode tables
 
     def execute(self, statement: Any) -> list[Any]:
-        """In an index, SQLite takes an unknown "name" for a string, until that column is added."""
+        """In an index, SQLite takes an unknown "name" for a string, until that column is added.
+
+        Release 0.5.0 rebuilds the index at this point, and later writes depend on that.
+        """
         rows = super().execute(statement)
         for table in self.actions[sqlite3.SQLITE_ALTER_TABLE]:
             for _, column, *_ in self.pragma("table_xinfo", table)[-1:]:

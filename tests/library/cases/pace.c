@@ -155,6 +155,21 @@ CASE(pace_a_declined_host_waits_instead_of_serving)
 	expect(c->error, -EILSEQ);
 }
 
+CASE(pace_a_waiting_host_reports_the_reason)
+{
+	const struct ipc_report *report = &node_of(b)->report.report;
+
+	start_slow_servers();
+	restart(c);
+	catch_up(c);
+	restart(b);
+	await(reason_has(b, "have time"));
+	world_run(SECOND);
+	require(!report->ready && strstr(report->error, "have time"));
+	await(report->ready);
+	require(!report->error[0]);
+}
+
 CASE(pace_a_host_that_is_declined_late_stops_serving)
 {
 	start_slow_servers();
@@ -168,6 +183,23 @@ CASE(pace_a_host_that_is_declined_late_stops_serving)
 	await(reason_has(c, "have time"));
 	await(c->error || host_info(c).ready);
 	expect(c->error, -EILSEQ);
+}
+
+CASE(pace_limits_the_digests_for_starts_that_a_host_has_missed)
+{
+	unsigned char entry[ENTRY_HEAD_BYTES];
+
+	start_slow_servers();
+	host_close(c);
+	node_stop(node_of(c));
+	marker_write_start(entry);
+	for (int i = 0; i < 10; i++)
+		group_append(entry, sizeof(entry), 0, 0);
+	world_run(20 * DIGEST_US);
+	node_of(c)->lag_us = SECOND;
+	node_start(node_of(c), 0);
+	start(c);
+	require(c->digested <= 3 && !c->paxos->verify.doubt.exists);
 }
 
 CASE(pace_does_not_delay_a_command)
