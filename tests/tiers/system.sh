@@ -32,8 +32,8 @@ add_tier lab docs-applications 100 "The recovery procedures keep the data of lib
 add_tier lab alerts 10 "promtool accepts the metrics, and the alert rules pass their unit tests."
 add_tier lab outcomes-long 450 "More seeded faults of links, disks, files, clocks and processes,
 	in groups of many shapes, with each kind of application. Size: 18 seeds; with LONG=1, 206."
-add_tier packages procedures 550 "create, join, key rotate, resize, backup and recover lose
-	nothing on three hosts with systemd, under load."
+add_tier packages procedures 550 "The guides' procedures keep the application's data on hosts with
+	systemd, host names and different gid numbers, which reboot between the steps."
 add_tier packages playbook 480 "With Debian's Ansible and systemd, the example playbook creates a
 	Redis group, and restores a wiped server."
 add_tier none bench-hosts 300 "bench/hosts compares three guests with etcd over ssh, and leaves
