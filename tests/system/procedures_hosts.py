@@ -130,7 +130,7 @@ class Hosts:
 
     def logs(self):
         return "\n".join(f"host{host}: {line}" for host in sorted(self.up) for line in self.attempt(
-            host, "tail -n 4 /var/log/units; paxosctl status kv --check --strict 2>&1").out.splitlines())
+            host, "tail -qn 4 /var/log/units /run/join; paxosctl status kv --check --strict").out.splitlines())
 
     # Names and power
 

@@ -23,7 +23,7 @@ NOT_APPLICABLE = (
     "Continue with the next section", "Load the backup", "While `join` waits",
     "Check that another host has the application's state")
 # "While join waits at catch-up, start the application from another shell."
-JOIN = """{} >/run/join 2>&1 &
+JOIN = """: >/run/join; {} >/run/join 2>&1 &
 until ! kill -0 $! 2>/dev/null || grep -q ^catch-up /run/join; do sleep 1; done
 ! grep -q ^catch-up /run/join || systemctl enable --now kv
 wait $! || {{ cat /run/join; exit 1; }}"""
