@@ -57,7 +57,7 @@ declare -A packages=(
 	# the tier bench-hosts, likewise
 	[ssh]="openssh-client dropbear-bin"
 
-	# the tier procedures, which installs these itself
+	# the tier playbook, which installs these itself
 	[ansible]="ansible-core openssh-client"
 
 	# make check-kernels: other compilers
