@@ -90,6 +90,17 @@ the_advice_restores_them() {
 	px 1 barrier kv && px 1 learn kv --raw | grep precious
 }
 
+# The guest has no name server.
+name_server_is_down() {
+	local status=0
+	echo 'hosts: dns' >/etc/nsswitch.conf
+	sed -i.saved 's/10.1.0.\([23]\):/host\1.invalid:/' "$(conf 1)"
+	px 1 status kv --check --strict && px 1 wait kv safe-to-stop || status=1
+	echo 'hosts: files' >/etc/nsswitch.conf
+	mv "$(conf 1).saved" "$(conf 1)"
+	return $status
+}
+
 echo 'hosts: files' >/etc/nsswitch.conf
 begin "a node's files"
 ok "three nodes run on files" on_files
@@ -103,7 +114,9 @@ ok "so are wrong addresses of the peers" would_not_return 'too many voters' \
 	sed -i 's/10.1.0.\([23]\):/10.9.0.\1:/' "$(conf 1)"
 ok "so are names of peers that no longer resolve" would_not_return 'too many voters' \
 	sed -i 's/10.1.0.\([23]\):/renamed\1.invalid:/' "$(conf 1)"
-ok "so are missing peers" would_not_return 'too many voters' sed -i '/peer [23]/,+1d' "$(conf 1)"
+ok "but a name server that is down does not prevent a stop" name_server_is_down
+ok "missing peers are noticed too" would_not_return 'too many voters' \
+	sed -i '/peer [23]/,+1d' "$(conf 1)"
 ok "so is an overwritten journal" overwritten_journals
 ok "so is a copy in the place of the journal" a_copy_takes_the_name
 ok "a setting that only needs a restart is no obstacle" a_harmless_edit

@@ -27,6 +27,7 @@ struct conf_peer {
 	bool never_lead;
 	unsigned int leader_line;	/* 0: its section has no leader setting */
 	bool is_self;		/* @host is this host's own name, which resolves to loopback */
+	bool may_resolve;	/* the last lookup of @host failed only temporarily */
 	int error;		/* an exit status if @host did not resolve, because of @problem */
 	char problem[CONF_HOST_MAX + 2 * ADDRESS_TEXT_MAX + 64];
 };

@@ -78,6 +78,7 @@ void resolve_peer(struct conf_peer *peer, sa_family_t family)
 	struct addrinfo *list;
 	int error = query(peer->host, family, &list);
 
+	peer->may_resolve = error == EAI_AGAIN;
 	if (error) {
 		reject(peer, EXIT_MISSING, "cannot resolve %s: %s", peer->host,
 		       gai_strerror(error));

@@ -117,7 +117,8 @@ static bool loses_peer(const struct conf *conf, const struct ipc_status *status,
 		return false;
 	if (!listed)
 		return peer->recorded.family || has_first_members(status);
-	return !address_equal(&listed->address, &peer->first) &&
+	/* up --stay finds the peer once the name server is back. */
+	return !listed->may_resolve && !address_equal(&listed->address, &peer->first) &&
 	       !address_equal(&listed->address, &peer->address) &&
 	       !address_equal(&listed->second, &peer->address);
 }
