@@ -52,7 +52,8 @@ second_recovery() {
 old_group_returns() {
 	start 2 && start 3 && px 2 -t 30 propose kv old &&
 		refuses 4 "from before the recovery" on 1 status kv --check --strict &&
-		refuses 0 "systemctl mask paxos@kv" on 1 status kv &&
+		refuses 0 "systemctl mask paxos@kv && sync && paxosctl --idempotent down kv" \
+			on 1 status kv &&
 		on 1 status kv --check && px 1 wait kv ready && px 1 propose kv new &&
 		stop_node 2 && stop_node 3 && comes_true 10 on 1 status kv --strict &&
 		lacks "do:" on 1 status kv
@@ -195,7 +196,8 @@ old_node_is_refused() {
 		cp -p /etc/paxos/kv.key "$(key_of 2)" && create 2 && values 2 5 && stop_node 2 &&
 		stop_and_mask && refuses 2 "is masked" create_here && refuses 2 "is masked" paxosctl join kv &&
 		refuses 2 "is masked" paxosctl resize kv && refuses 2 "add --force" paxosctl recover kv &&
-		stays_masked && refuses 0 "is masked" paxosctl up kv && paxosctl down kv
+		stays_masked && refuses 0 "is masked" paxosctl up kv && paxosctl down kv &&
+		refuses 0 "is masked" paxosctl init kv && paxosctl down kv
 }
 
 interrupted_while_listening() {
@@ -205,8 +207,9 @@ interrupted_while_listening() {
 }
 
 recover_unmasks() {
-	killed_at configure paxosctl recover kv --force && stays_masked && paxosctl recover kv --force &&
-		[ ! -L $mask ] && join 2 10.1.0.9 --force && holds_values 2
+	killed_at configure paxosctl recover kv --force && stays_masked &&
+		refuses 2 "to start the node, add --force" paxosctl recover kv && stays_masked &&
+		paxosctl recover kv --force && [ ! -L $mask ] && join 2 10.1.0.9 --force && holds_values 2
 }
 
 join_unmasks() {

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "../cli/node.h"
+#include "../cli/systemd.h"
 #include "../cli/text.h"
 #include "../enroll/host.h"
 #include "../enroll/overhear.h"
@@ -626,8 +627,8 @@ static int report(const struct recovery *recovery)
 			printf("do: start the application and check its data; keep any snapshot beyond slot %"
 			       PRIu64 ", because the log may lack its values\n", identical);
 		}
-		printf("do: on every other old host, keep the old node from starting: systemctl stop paxos@%s && systemctl mask paxos@%s\n",
-		       conf->group, conf->group);
+		printf("do: on every other old host that has not joined yet, keep the old node from starting: "
+		       MASK_COMMAND "\n", conf->group, conf->group, conf->group);
 		puts("do: let any other survivors join as new nodes, then rotate the key, and then add new hosts");
 	}
 	return step_finish(result, "group %s: node %u is the only voter of cluster %s, whose log equals the old one through slot %"
@@ -649,10 +650,12 @@ static int recover(struct recovery *recovery)
 	code = done ? check_same_sources(recovery) : salvage(recovery);
 	if (!code && done && !device_same(recovery->path, conf->device))
 		code = adopt(recovery);
-	code = code ?: configure(recovery);
-	if (!code && recovery->request.force)
-		code = unit_unmask(conf);
-	code = code ?: node_start(conf, &recovery->status) ?: node_wait(conf, "voter") ?:
+	/* The result may be from an earlier recovery, and the mask from a later one. */
+	if (!code && !recovery->request.force && unit_is_masked(conf))
+		code = fail(EXIT_REFUSED, "%s is already recovered, but paxos@%s is masked: to start the node, add --force. If the group has been recovered on another host since, run paxosctl join instead",
+			    recovery->path, conf->group);
+	code = code ?: configure(recovery) ?: unit_unmask(conf) ?:
+	       node_start(conf, &recovery->status) ?: node_wait(conf, "voter") ?:
 	       record_address(recovery);
 	/* Survivors that run this command at the same time all pass the first check. */
 	if (!code && recovery->has_company)

@@ -254,6 +254,7 @@ static void print(const struct init *init)
 	const struct conf *conf = &init->up.conf;
 	json_t *json;
 
+	up_warn_of_mask(&init->up);
 	if (settings.json) {
 		json = up_json(&init->up);
 		json_object_set_new(json, "formatted", json_boolean(init->format));

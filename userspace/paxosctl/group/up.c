@@ -244,6 +244,15 @@ void up_print(const struct up *up)
 		       up->group.node, text_uuid(up->group.cluster, cluster), peers);
 }
 
+void up_warn_of_mask(const struct up *up)
+{
+	const char *group = up->conf.group;
+
+	if (!up->running && systemd_masks_group(group))
+		warning("paxos@%s is masked: if this node is from before a recovery, it can continue a second log, so run paxosctl down %s. Otherwise, to start it at boot, run systemctl unmask paxos@%s",
+			group, group, group);
+}
+
 static int print_up(const struct up *up)
 {
 	if (settings.json)
@@ -319,9 +328,7 @@ static int bring_up(struct up *up, bool apply, bool force)
 		return code;
 	}
 	up->too_early |= !up->running && address_is_absent(&up->conf.add.listen);
-	if (!up->running && systemd_masks_group(up->conf.group))
-		warning("paxos@%s is masked: if the group was recovered on another host, this node can continue a second log, so run paxosctl down %s",
-			up->conf.group, up->conf.group);
+	up_warn_of_mask(up);
 	if (!up->running)
 		code = check_disk(&up->conf) ?: up_start(up);
 	else

@@ -25,6 +25,8 @@ int up_open(struct up *up, const char *name, bool must_run);
 int up_prepare(struct up *up);
 /* Starts the group with its peers, completely or not at all, or completes an interrupted start. */
 int up_start(struct up *up);
+/* For the commands that start a node even if its unit is masked. */
+void up_warn_of_mask(const struct up *up);
 /* paxosctl up FILE, without its output. */
 int up_node(const char *file);
 /* paxosctl init FILE --size SIZE, without its output and without waiting for the peers. */

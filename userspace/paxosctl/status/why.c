@@ -22,6 +22,7 @@
 #include "../group/restart.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
+#include "../cli/systemd.h"
 #include "../cli/text.h"
 #include "paxos/version.h"
 #include "unfinished.h"
@@ -329,8 +330,8 @@ static void say_foreign(json_t *list, const struct ipc_status *status,
 
 	address_print(&stray->address, address);
 	if (verdict_old_member(status))
-		say(list, "%s belongs to another cluster; if that is this group from before its recovery, it may accept writes that this log lacks, so keep its disk and run on that host: systemctl stop paxos@%s && systemctl mask paxos@%s",
-		    address, status->group, status->group);
+		say(list, "%s belongs to another cluster; if that is this group from before its recovery, it may accept writes that this log lacks, so keep its disk and run on that host: "
+		    MASK_COMMAND, address, status->group, status->group, status->group);
 	if (status->lineage.ancestors)
 		return;
 	for (unsigned int i = 0; i < status->peers; i++) {
