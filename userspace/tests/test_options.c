@@ -39,7 +39,7 @@ static bool has_help(const struct command *command)
 	bool good;
 
 	capture();
-	help_overview();
+	help_overview(true);
 	help_describe(command);
 	release();
 	good = strstr(printed, command->summary) && strstr(printed, command->example);
