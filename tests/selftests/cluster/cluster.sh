@@ -102,7 +102,7 @@ refusals_logged() { dmesg | grep -c 'claims to be node [89]:'; }
 strangers_are_logged_once() {
 	local id began=$SECONDS
 	for id in 8 9; do
-		join_node 5 $id 1 && is_state 5 unconfirmed "member add $id" && stop_node 5 || return
+		join_node 5 $id 1 && is_state 5 unconfirmed "added as node $id" && stop_node 5 || return
 	done
 	refusals_logged && [ "$(refusals_logged)" -le $((1 + (SECONDS - began) / 60)) ]
 }
