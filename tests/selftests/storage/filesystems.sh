@@ -113,22 +113,37 @@ refuses_a_partial_write() {
 
 mirror_table() { dmsetup load "$1" --table "0 262144 $2" && dmsetup resume --nolockfs "$1"; }
 mount_mirror() { mount -t btrfs -o device=/dev/mapper/m1,device=/dev/mapper/m2 /dev/mapper/m1 /mnt; }
-new_mirror() { mkfs.btrfs -qfK -d raid1 -m raid1 /dev/mapper/m[12] >/dev/null && mount_mirror; }
+
+new_mirror() { # [checksum]
+	mkfs.btrfs -qfK --csum "${1-xxhash}" -d raid1 -m raid1 /dev/mapper/m[12] >/dev/null && mount_mirror
+}
+
+# Successive readers have different pids, so they use both disks.
+has_content() { # checksum
+	local i
+	for i in 1 2 3 4; do
+		echo 1 >/proc/sys/vm/drop_caches && md5sum $file >/tmp/sum &&
+			[ "$(</tmp/sum)" = "$1" ] || return
+	done
+}
 
 # Btrfs chooses the disk by the reader's pid, so each disk has its turn.  The directory asks for
 # files without checksums.
 survives_a_stale_disk() { # the disk's number
+	local sum
 	new_mirror && chattr-full +C /mnt || return
 	new_node && paxosctl propose kv before && sync && mirror_table "m$1" error &&
-		lines_of acknowledged 20 | paxosctl propose kv --lines >/dev/null && end_node &&
-		mirror_table "m$1" "linear /dev/nullb$1 0" && mount_mirror && btrfs scrub start -B /mnt &&
-		lacks "no checksums" eval 'run_node 2>&1' &&
+		lines_of acknowledged 20 | paxosctl propose kv --lines >/dev/null &&
+		paxosctl down kv --force && sum=$(md5sum $file) && end_node &&
+		mirror_table "m$1" "linear /dev/nullb$1 0" && mount_mirror && has_content "$sum" &&
+		btrfs scrub start -B /mnt && lacks "no checksums|crc32c" eval 'run_node 2>&1' &&
 		is 20 eval 'paxosctl learn kv --raw | grep -c ^acknowledged'
 }
 
 [ -e /sys/module/paxos ] || insmod /paxos.ko
 [ -e /sys/module/xfs ] || insmod /xfs.ko
 for module in /btrfs/*.ko; do insmod "$module" 2>/dev/null; done
+modprobe -q xxhash_generic
 modprobe -a loop overlay dm-mod null_blk && rmmod null_blk &&
 	modprobe null_blk nr_devices=0 && mount -t configfs none /sys/kernel/config
 for i in 0 1 2 3; do
@@ -178,6 +193,9 @@ for i in 1 2; do
 	ok "a Btrfs mirror whose disk $i was absent loses nothing" survives_a_stale_disk $i
 	end_node
 done
+ok "a mirror whose checksum is crc32c causes a warning" eval \
+	"new_mirror crc32c && refuses 0 'cannot detect a stale block' new_node"
+end_node
 ok "an existing file without checksums causes a warning" eval \
 	"new_mirror && touch $file && chattr-full +C $file && truncate -s 4096 $file &&
 	refuses 0 'has no checksums' new_node"

@@ -2,6 +2,7 @@
 /* File systems on which a flushed write can be lost, or an overwrite can run out of space. */
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <linux/btrfs_tree.h>
 #include <linux/fs.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -148,6 +149,18 @@ static bool lacks_checksums(int fd)
 	return !ioctl(fd, FS_IOC_GETFLAGS, &flags) && flags & FS_NOCOW_FL;
 }
 
+/*
+ * Each sector of the ring ends with its own CRC-32C, so all blocks have the same CRC-32C.  With
+ * that checksum, Btrfs accepts any older journal block from a disk that has missed a write.
+ */
+static bool is_crc32c_on_several_disks(int fd)
+{
+	struct btrfs_ioctl_fs_info_args info = { .flags = BTRFS_FS_INFO_FLAG_CSUM_INFO };
+
+	return !ioctl(fd, BTRFS_IOC_FS_INFO, &info) && info.num_devices > 1 &&
+	       info.csum_type == BTRFS_CSUM_TYPE_CRC32;
+}
+
 void durability_warn(const char *path, int fd)
 {
 	static dev_t warned;
@@ -159,7 +172,10 @@ void durability_warn(const char *path, int fd)
 		return;
 	if (find_mount_of(fd, &mount))
 		risk = mount_risk(&mount, 0);
-	if (risk == copy_on_write && lacks_checksums(fd)) {
+	if (risk == copy_on_write && is_crc32c_on_several_disks(fd)) {
+		warning("%s is on a Btrfs of several disks with the checksum crc32c, which cannot detect a stale block of a journal, so a mirror can lose acknowledged values; move it to ext4, XFS or a Btrfs made with '--csum xxhash' with 'paxosctl resize GROUP NEW_FILE', but replace the node instead if a disk of the mirror has ever been absent",
+			path);
+	} else if (risk == copy_on_write && lacks_checksums(fd)) {
 		warning("%s has no checksums (chattr +C), so a mirror can return stale data and lose acknowledged values; once the module is newer than 0.5.0, move it to a new file with 'paxosctl resize GROUP NEW_FILE', but replace the node instead if a disk of the mirror has ever been absent",
 			path);
 	} else if (risk) {
