@@ -114,8 +114,8 @@ refuses_a_partial_write() {
 mirror_table() { dmsetup load "$1" --table "0 262144 $2" && dmsetup resume --nolockfs "$1"; }
 mount_mirror() { mount -t btrfs -o device=/dev/mapper/m1,device=/dev/mapper/m2 /dev/mapper/m1 /mnt; }
 
-new_mirror() { # [checksum]
-	mkfs.btrfs -qfK --csum "${1-xxhash}" -d raid1 -m raid1 /dev/mapper/m[12] >/dev/null && mount_mirror
+new_mirror() { # checksum
+	mkfs.btrfs -qfK --csum "$1" -d raid1 -m raid1 /dev/mapper/m[12] >/dev/null && mount_mirror
 }
 
 # Successive readers have different pids, so they use both disks.
@@ -131,7 +131,7 @@ has_content() { # checksum
 # files without checksums.
 survives_a_stale_disk() { # the disk's number
 	local sum
-	new_mirror && chattr-full +C /mnt || return
+	new_mirror xxhash && chattr-full +C /mnt || return
 	new_node && paxosctl propose kv before && sync && mirror_table "m$1" error &&
 		lines_of acknowledged 20 | paxosctl propose kv --lines >/dev/null &&
 		paxosctl down kv --force && sum=$(md5sum $file) && end_node &&
@@ -197,7 +197,7 @@ ok "a mirror whose checksum is crc32c causes a warning" eval \
 	"new_mirror crc32c && refuses 0 'cannot detect a stale block' new_node"
 end_node
 ok "an existing file without checksums causes a warning" eval \
-	"new_mirror && touch $file && chattr-full +C $file && truncate -s 4096 $file &&
+	"new_mirror xxhash && touch $file && chattr-full +C $file && truncate -s 4096 $file &&
 	refuses 0 'has no checksums' new_node"
 end_node
 ok "no kernel warning" no_warning
