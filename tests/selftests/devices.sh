@@ -21,12 +21,12 @@ sectors() { echo $(($(blockdev --getsize64 "$1") / 512)); }
 plain() { echo "0 $(sectors "$(raw_of "$1")") linear $(raw_of "$1") 0"; }
 
 # flakey NODE FEATURES...: a table with dm-flakey's features at once and for long; none:
-# all I/O fails.
+# all I/O fails.  That needs the feature count 0: some kernels inject no error without it.
 flakey() {
 	local raw
 	raw=$(raw_of "$1")
 	shift
-	echo "0 $(sectors "$raw") flakey $raw 0 0 100000 $*"
+	echo "0 $(sectors "$raw") flakey $raw 0 0 100000 ${*:-0}"
 }
 
 # flakey_ring NODE FEATURES...: the same between the superblock copies only.
@@ -36,7 +36,7 @@ flakey_ring() {
 	size=$(sectors "$raw")
 	shift
 	echo "0 16 linear $raw 0"
-	echo "16 $((size - 32)) flakey $raw 16 0 100000 $*"
+	echo "16 $((size - 32)) flakey $raw 16 0 100000 ${*:-0}"
 	echo "$((size - 16)) 16 linear $raw $((size - 16))"
 }
 

@@ -93,6 +93,13 @@ lacks() {
 # A later function of the same name would silently replace an assertion.
 readonly -f ok refuses is lacks
 
+# Some kernels create no loop device in advance, but only when its node is first opened.
+loop_nodes() {
+	local i
+	modprobe loop || return
+	for i in {0..7}; do [ -e "/dev/loop$i" ] || mknod "/dev/loop$i" b 7 "$i"; done
+}
+
 lines_of() { # text number: so many lines "text 1", "text 2" ...
 	seq "$2" | sed "s/^/$1 /"
 }

@@ -9,7 +9,7 @@ add() { # device [arguments...]
 }
 
 small_device() {
-	modprobe loop
+	loop_nodes
 	truncate -s 1M /tmp/small
 	losetup /dev/loop0 /tmp/small
 	refuses 2 'small' paxosctl format /dev/loop0 --cluster new --node 1 --voters 1 &&

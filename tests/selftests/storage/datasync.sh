@@ -88,7 +88,7 @@ stops_when_deleted() {
 }
 
 [ -e /sys/module/paxos ] || insmod /paxos.ko
-insmod /xfs.ko && modprobe loop && modprobe dm-flakey &&
+insmod /xfs.ko && loop_nodes && modprobe dm-flakey &&
 	truncate -s $((sectors * 512)) /tmp/disk && losetup $disk /tmp/disk &&
 	dmsetup create under --table "0 $sectors $intact" && mkdir -p /mnt
 for mkfs in "ext4 -F -b 4096 -N 64" "xfs -f"; do

@@ -30,7 +30,7 @@ class Disk:
                    f"linear {self.backing} 0")
 
     def fail(self):
-        self.remap(f"flakey {self.backing} 0 0 100000")
+        self.remap(f"flakey {self.backing} 0 0 100000 0")
 
     def hang(self):
         self.dmsetup("suspend", "--nolockfs")
