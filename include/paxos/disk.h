@@ -160,7 +160,14 @@ struct paxos_super {
  * Every 512-byte sector of the ring holds 488 bytes of data and a stamp that identifies its
  * batch, address and disk.  Formatting writes all sectors with sequence 0 and zeroed data.  @crc
  * covers the preceding 508 bytes.
+ *
+ * All blocks of sectors that end with their own crc32c have the same crc32c.  Storage that uses
+ * this checksum, such as a Btrfs mirror, then cannot detect a stale block.  Once the superblock
+ * version is PAXOS_FORMAT_SCRAMBLED, new batches therefore have @crc multiplied by
+ * PAXOS_SECTOR_CRC_FACTOR, modulo 2^32.  Readers accept both forms in every sector.
  */
+#define PAXOS_FORMAT_SCRAMBLED	5u
+#define PAXOS_SECTOR_CRC_FACTOR	0x9e3779b3u	/* odd, so that distinct CRCs stay distinct */
 #define PAXOS_SECTOR_DATA	488u
 #define PAXOS_PARITY_MAX	(PAXOS_BLOCK_SECTORS * PAXOS_SECTOR_DATA)	/* bytes */
 

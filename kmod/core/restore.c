@@ -293,6 +293,18 @@ static bool restore_table(struct paxos_restore *restore)
 	return true;
 }
 
+/* True if the block @found is intact and equals @rebuilt, except for the form of its CRCs. */
+static bool block_matches(const u8 *rebuilt, const u8 *found)
+{
+	u32 at;
+
+	for (at = 0; at < PAXOS_BLOCK_SIZE; at += PAXOS_SECTOR_SIZE)
+		if (memcmp(rebuilt + at, found + at, offsetof(struct paxos_sector, crc)) ||
+		    !paxos_sector_intact((const struct paxos_sector *)(found + at)))
+			return false;
+	return true;
+}
+
 /*
  * Rewrite the blocks in which the rebuilt batch @view differs from @found, the data on the device.
  * If a write fails or is torn, its block is still lost and the next replay rebuilds it again.
@@ -306,7 +318,7 @@ static bool repair_batch(struct paxos_restore *restore, const struct paxos_batch
 	u32 at;
 
 	for (at = 0; write && at < view->sectors * PAXOS_SECTOR_SIZE; at += PAXOS_BLOCK_SIZE)
-		if (memcmp(rebuilt + at, found + at, PAXOS_BLOCK_SIZE))
+		if (!block_matches(rebuilt + at, found + at))
 			write = !restore->ops->write(restore, view->address + at, rebuilt + at,
 						     PAXOS_BLOCK_SIZE);
 	return write;

@@ -189,8 +189,7 @@ static bool sector_is_since(struct paxos_device *device, const struct paxos_ring
 	return !paxos_device_read(device, address, scratch, PAXOS_BLOCK_SIZE) &&
 	       le64_to_cpu(sector->sequence) >= sequence &&
 	       le64_to_cpu(sector->address) == address &&
-	       le32_to_cpu(sector->disk_tag) == ring->disk_tag &&
-	       le32_to_cpu(sector->crc) == port_crc(sector, offsetof(struct paxos_sector, crc));
+	       le32_to_cpu(sector->disk_tag) == ring->disk_tag && paxos_sector_intact(sector);
 }
 
 /**

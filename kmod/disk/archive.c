@@ -208,7 +208,10 @@ void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebu
 	struct paxos_rebuild *rebuild = &rebuilder->rebuild;
 
 	rebuilder->device = &journal->device;
-	/* Only @large can change, and it is set before any batch that needs it is written. */
+	/*
+	 * Only two flags can change.  @large is set before any batch that needs it is written, and
+	 * readers accept stamps of either value of @scrambled.
+	 */
 	rebuilder->ring = data_race(journal->ring);
 	rebuilder->ring.large &= bytes >= PAXOS_LARGE_BATCH_MAX;
 	rebuild->ring = &rebuilder->ring;

@@ -446,6 +446,8 @@ int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batc
 	flight->vecs = small ? journal->small_vecs : large_vecs(journal);
 	flight->sequence = batch->sequence;
 	flight->address = journal->address;
+	if (paxos_journal_has_format(journal, PAXOS_FORMAT_SCRAMBLED))
+		WRITE_ONCE(journal->ring.scrambled, true);
 	flight->bytes = paxos_batch_encode(batch, &journal->ring, hard_state, flight->address,
 					   journal->previous_crc, flight->data, &flight->crc);
 	WRITE_ONCE(journal->next_sequence, flight->sequence + 1);

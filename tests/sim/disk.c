@@ -520,6 +520,7 @@ void disk_begin(struct node *node, const struct paxos_hard_state *vow)
 	flight->laid.payload = node->batch->bytes;
 	if (node->format >= FORMAT_PARITY)
 		node->batch->parity = &disk->parity;
+	disk->ring.scrambled = paxos_replica_log_format(node->replica) >= PAXOS_FORMAT_SCRAMBLED;
 	flight->bytes = paxos_batch_encode(node->batch, &disk->ring, vow, disk->address,
 					   disk->previous_crc, flight->data, &flight->crc);
 	flight->laid.sequence = flight->sequence;

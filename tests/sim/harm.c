@@ -71,7 +71,7 @@ static bool whole(const struct disk *disk, const struct laid *laid, u32 first, u
 		(const struct paxos_sector *)(disk->image + sector_at(laid, first));
 
 	for (; count; count--, sector++)
-		if (le32_to_cpu(sector->crc) != port_crc(sector, offsetof(struct paxos_sector, crc)))
+		if (!paxos_sector_intact(sector))
 			return false;
 	return true;
 }

@@ -94,6 +94,7 @@ struct paxos_ring {
 	u8 cluster[16];
 	u16 node;
 	bool large;			/* may hold batches of up to PAXOS_LARGE_BATCH_MAX */
+	bool scrambled;			/* new stamps use PAXOS_SECTOR_CRC_FACTOR */
 	u32 disk_tag;			/* first 4 bytes of the disk UUID */
 	u64 offset;			/* device offset of the ring, bytes */
 	u64 size;			/* bytes */
@@ -221,6 +222,7 @@ void paxos_sector_seal(struct paxos_sector *sector, const struct paxos_ring *rin
 		       u64 address, u32 csum);
 void paxos_sector_stamp(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
 			u64 address);
+bool paxos_sector_intact(const struct paxos_sector *sector);
 void paxos_sector_unreadable(struct paxos_sector *sector);
 bool paxos_sectors_unreadable(const u8 *sectors, u32 bytes);
 enum paxos_stamp paxos_sector_check(const struct paxos_sector *sector,

@@ -21,9 +21,11 @@ void paxos_sector_seal(struct paxos_sector *sector, const struct paxos_ring *rin
 	sector->sequence = cpu_to_le64(sequence);
 	sector->address = cpu_to_le64(address);
 	sector->disk_tag = cpu_to_le32(ring->disk_tag);
-	sector->crc = cpu_to_le32(~port_crc32c(csum, &sector->sequence,
-					       offsetof(struct paxos_sector, crc) -
-					       sizeof(sector->data)));
+	csum = ~port_crc32c(csum, &sector->sequence,
+			    offsetof(struct paxos_sector, crc) - sizeof(sector->data));
+	if (port_read_once(ring->scrambled))
+		csum *= PAXOS_SECTOR_CRC_FACTOR;
+	sector->crc = cpu_to_le32(csum);
 }
 
 /* Checksum and stamp @sector for batch @sequence at @address.  Sequence 0 means unused. */
@@ -31,6 +33,15 @@ void paxos_sector_stamp(struct paxos_sector *sector, const struct paxos_ring *ri
 			u64 address)
 {
 	paxos_sector_seal(sector, ring, sequence, address, paxos_sector_csum(sector));
+}
+
+/* True if the CRC in the stamp of @sector is correct, in either of its forms (disk.h). */
+bool paxos_sector_intact(const struct paxos_sector *sector)
+{
+	u32 crc = port_crc(sector, offsetof(struct paxos_sector, crc));
+	u32 stored = le32_to_cpu(sector->crc);
+
+	return stored == crc * PAXOS_SECTOR_CRC_FACTOR || stored == crc;
 }
 
 /*
@@ -73,8 +84,7 @@ enum paxos_stamp paxos_sector_check(const struct paxos_sector *sector,
 
 	if (is_unreadable(sector))
 		return PAXOS_STAMP_UNREADABLE;
-	if (le32_to_cpu(sector->disk_tag) != ring->disk_tag ||
-	    le32_to_cpu(sector->crc) != port_crc(sector, offsetof(struct paxos_sector, crc)))
+	if (le32_to_cpu(sector->disk_tag) != ring->disk_tag || !paxos_sector_intact(sector))
 		return PAXOS_STAMP_INVALID;
 	if (le64_to_cpu(sector->address) != address)
 		return PAXOS_STAMP_ELSEWHERE;

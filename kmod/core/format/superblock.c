@@ -249,6 +249,7 @@ void paxos_super_ring(const struct paxos_super *super, struct paxos_ring *ring)
 	       sizeof(ring->cluster));
 	ring->node = le16_to_cpu(super->node);
 	ring->large = le32_to_cpu(super->batch_max) > PAXOS_BATCH_MAX;
+	ring->scrambled = le32_to_cpu(super->version) >= PAXOS_FORMAT_SCRAMBLED;
 	ring->disk_tag = le32_to_cpu(tag);
 	ring->offset = le64_to_cpu(super->ring_offset);
 	ring->size = le64_to_cpu(super->ring_size);

@@ -274,6 +274,18 @@ static void expect_restart(struct lab *lab, u8 node)
 	KUNIT_EXPECT_FALSE(lab->test, r->forgotten);
 }
 
+/* A block from before log format 5 is rebuilt with scrambled CRCs. */
+static void expect_block(struct lab *lab, const u8 *block, const u8 *original)
+{
+	u32 at;
+
+	for (at = 0; at < PAXOS_BLOCK_SIZE; at += PAXOS_SECTOR_SIZE) {
+		KUNIT_EXPECT_EQ(lab->test, memcmp(block + at, original + at,
+						  offsetof(struct paxos_sector, crc)), 0);
+		KUNIT_EXPECT_TRUE(lab->test, paxos_sector_intact(sector_at(block, at)));
+	}
+}
+
 /* Lose each block of @node in turn, first while it runs and then before it starts. */
 static void lose_each_block(struct lab *lab, u8 node)
 {
@@ -297,8 +309,7 @@ static void lose_each_block(struct lab *lab, u8 node)
 		/* The first batch after a trim carries the parity of a batch that is gone. */
 		if (block_sequence(image, block) > block_sequence(image, 0) ||
 		    block_sequence(image, 0) == 1)
-			KUNIT_EXPECT_EQ(lab->test, memcmp(disks[node].memory + at,
-							  image->memory + at, PAXOS_BLOCK_SIZE), 0);
+			expect_block(lab, disks[node].memory + at, image->memory + at);
 	}
 }
 
@@ -498,6 +509,65 @@ static void small_values_take_one_block(struct kunit *test)
 			20ull * PAXOS_BLOCK_SIZE);
 }
 
+static u32 block_crc(u8 node, u64 address)
+{
+	return port_crc(disks[node].memory + address, PAXOS_BLOCK_SIZE);
+}
+
+/* Storage that checksums its blocks with CRC-32C must be able to detect a stale one. */
+static void blocks_have_distinct_checksums(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	u64 first = disks[C].journal->address, at, earlier;
+
+	live(lab);
+	KUNIT_ASSERT_LT(test, first + 15 * PAXOS_BLOCK_SIZE, disks[C].journal->address);
+	for (at = first; at < disks[C].journal->address; at += PAXOS_BLOCK_SIZE)
+		for (earlier = PAXOS_RING_OFFSET; earlier < at; earlier += PAXOS_BLOCK_SIZE)
+			KUNIT_ASSERT_NE(test, block_crc(C, at), block_crc(C, earlier));
+}
+
+/* The node can still return to a module that knows only plain CRCs. */
+static void an_older_format_keeps_plain_crcs(struct kunit *test)
+{
+	struct lab *lab = bulk_start(test, PAXOS_FORMAT_SCRAMBLED - 1, 100);
+	const struct paxos_sector *sector;
+	u64 at;
+
+	bulk_write(lab, 1, true);
+	bulk_restart(lab);
+	bulk_write(lab, 1, true);
+	for (at = PAXOS_RING_OFFSET; at <= disks[A].journal->address; at += PAXOS_SECTOR_SIZE) {
+		sector = sector_at(disks[A].memory, at);
+		KUNIT_ASSERT_EQ(test, le32_to_cpu(sector->crc),
+				port_crc(sector, offsetof(struct paxos_sector, crc)));
+	}
+}
+
+/* A rewrite of the intact blocks would expose them to a power cut. */
+static void a_repair_spares_blocks_with_plain_crcs(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	u64 first = disks[A].journal->address, second = first + PAXOS_BLOCK_SIZE, at;
+	struct paxos_sector *sector;
+	struct image *image;
+
+	propose(lab, 20000);
+	propose(lab, 10);
+	image = save(lab, A);
+	image->ring.scrambled = false;
+	for (at = first; at < disks[A].journal->address; at += PAXOS_SECTOR_SIZE) {
+		sector = (struct paxos_sector *)(image->memory + at);
+		paxos_sector_stamp(sector, &image->ring, le64_to_cpu(sector->sequence), at);
+	}
+	put_back(lab, A);
+	lose(A, second, GARBAGE);
+	expect_restart(lab, A);
+	expect_block(lab, disks[A].memory + second, image->memory + second);
+	KUNIT_EXPECT_EQ(test, memcmp(disks[A].memory + first, image->memory + first,
+				     PAXOS_BLOCK_SIZE), 0);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(each_block_of_a_new_journal),
 	KUNIT_CASE(each_block_of_a_trimmed_journal_that_wraps),
@@ -507,6 +577,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_old_batch_does_not_replace_the_last_one),
 	KUNIT_CASE(one_block_of_each_disk),
 	KUNIT_CASE(small_values_take_one_block),
+	KUNIT_CASE(blocks_have_distinct_checksums),
+	KUNIT_CASE(an_older_format_keeps_plain_crcs),
+	KUNIT_CASE(a_repair_spares_blocks_with_plain_crcs),
 	{}
 };
 

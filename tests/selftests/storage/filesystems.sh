@@ -11,10 +11,8 @@ traces=/sys/kernel/tracing
 with_fua=/dev/nullb0
 without_fua=/dev/loop7
 
-run_node() {
-	paxosctl group add kv --device $file --listen 127.0.0.1:7400 --key-file "$key_file" &&
-		paxosctl wait kv ready
-}
+add_node() { paxosctl group add kv --device $file --listen 127.0.0.1:7400 --key-file "$key_file"; }
+run_node() { add_node && paxosctl wait kv ready; }
 
 new_node() { paxosctl format $file --cluster new --node 1 --voters 1 --size 16M && run_node; }
 
@@ -114,9 +112,7 @@ refuses_a_partial_write() {
 mirror_table() { dmsetup load "$1" --table "0 262144 $2" && dmsetup resume --nolockfs "$1"; }
 mount_mirror() { mount -t btrfs -o device=/dev/mapper/m1,device=/dev/mapper/m2 /dev/mapper/m1 /mnt; }
 
-new_mirror() { # checksum
-	mkfs.btrfs -qfK --csum "$1" -d raid1 -m raid1 /dev/mapper/m[12] >/dev/null && mount_mirror
-}
+new_mirror() { mkfs.btrfs -qfK -d raid1 -m raid1 /dev/mapper/m[12] >/dev/null && mount_mirror; }
 
 # Successive readers have different pids, so they use both disks.
 has_content() { # checksum
@@ -131,7 +127,7 @@ has_content() { # checksum
 # files without checksums.
 survives_a_stale_disk() { # the disk's number
 	local sum
-	new_mirror xxhash && chattr-full +C /mnt || return
+	new_mirror && chattr-full +C /mnt || return
 	new_node && paxosctl propose kv before && sync && mirror_table "m$1" error &&
 		lines_of acknowledged 20 | paxosctl propose kv --lines >/dev/null &&
 		paxosctl down kv --force && sum=$(md5sum $file) && end_node &&
@@ -140,10 +136,16 @@ survives_a_stale_disk() { # the disk's number
 		is 20 eval 'paxosctl learn kv --raw | grep -c ^acknowledged'
 }
 
+# Without its peer, the node never adopts a log format.
+warns_of_an_older_format() {
+	new_mirror && paxosctl format $file --cluster new --node 1 --voters 1,2 --size 16M &&
+		lacks crc32c eval 'add_node 2>&1' && sleep 1 && paxosctl down kv --force &&
+		refuses 0 'cannot detect a stale block' add_node
+}
+
 [ -e /sys/module/paxos ] || insmod /paxos.ko
 [ -e /sys/module/xfs ] || insmod /xfs.ko
 for module in /btrfs/*.ko; do insmod "$module" 2>/dev/null; done
-modprobe -q xxhash_generic
 modprobe -a loop overlay dm-mod null_blk && rmmod null_blk &&
 	modprobe null_blk nr_devices=0 && mount -t configfs none /sys/kernel/config
 for i in 0 1 2 3; do
@@ -151,7 +153,7 @@ for i in 0 1 2 3; do
 		cd /sys/kernel/config/nullb/nullb$i && echo 320 >size && echo 4096 >blocksize &&
 			echo 1 >memory_backed && echo $((i ? 0 : 16)) >cache_size && echo 1 >power)
 done
-losetup $without_fua /dev/nullb3 && mkdir -p /mnt && ln -sf /proc/mounts /etc/mtab
+loop_nodes && losetup $without_fua /dev/nullb3 && mkdir -p /mnt && ln -sf /proc/mounts /etc/mtab
 [ -e $traces/trace ] || mount -t tracefs none $traces
 echo 1 >$traces/events/block/block_rq_issue/enable
 
@@ -193,11 +195,10 @@ for i in 1 2; do
 	ok "a Btrfs mirror whose disk $i was absent loses nothing" survives_a_stale_disk $i
 	end_node
 done
-ok "a mirror whose checksum is crc32c causes a warning" eval \
-	"new_mirror crc32c && refuses 0 'cannot detect a stale block' new_node"
+ok "an older log format on a mirror causes a warning" warns_of_an_older_format
 end_node
 ok "an existing file without checksums causes a warning" eval \
-	"new_mirror xxhash && touch $file && chattr-full +C $file && truncate -s 4096 $file &&
+	"new_mirror && touch $file && chattr-full +C $file && truncate -s 4096 $file &&
 	refuses 0 'has no checksums' new_node"
 end_node
 ok "no kernel warning" no_warning

@@ -164,7 +164,7 @@ int device_open_block(const char *path, int *fd, int *file)
 		return EXIT_DONE;
 	}
 	if (!code) {
-		durability_warn(path, opened);
+		durability_warn(path, opened, NULL);
 		code = loop_attach(path, opened, fd);
 	}
 	*file = opened;

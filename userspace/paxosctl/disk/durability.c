@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* File systems on which a flushed write can be lost, or an overwrite can run out of space. */
+#include <endian.h>
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <linux/btrfs_tree.h>
@@ -14,6 +15,7 @@
 #include "../cli/mountinfo.h"
 #include "../cli/output.h"
 #include "durability.h"
+#include "layout.h"
 
 #define OVERLAY_DEPTH_MAX 2
 #define USE_OTHER "; for data that matters, use a block device, or a file on ext4 or XFS"
@@ -150,9 +152,20 @@ static bool lacks_checksums(int fd)
 }
 
 /*
- * Each sector of the ring ends with its own CRC-32C, so all blocks have the same CRC-32C.  With
- * that checksum, Btrfs accepts any older journal block from a disk that has missed a write.
+ * Does the node write blocks that all have the same CRC-32C (struct paxos_sector)?  A disk gets its
+ * group's log format only after its first start.
  */
+static bool has_uniform_checksums(int fd, uint64_t size, const struct paxos_super *source)
+{
+	struct paxos_super super;
+
+	if (source)
+		super = *source;
+	else
+		super_read(fd, size, &super);
+	return super.incarnation && le32toh(super.version) < PAXOS_FORMAT_SCRAMBLED;
+}
+
 static bool is_crc32c_on_several_disks(int fd)
 {
 	struct btrfs_ioctl_fs_info_args info = { .flags = BTRFS_FS_INFO_FLAG_CSUM_INFO };
@@ -161,7 +174,7 @@ static bool is_crc32c_on_several_disks(int fd)
 	       info.csum_type == BTRFS_CSUM_TYPE_CRC32;
 }
 
-void durability_warn(const char *path, int fd)
+void durability_warn(const char *path, int fd, const struct paxos_super *source)
 {
 	static dev_t warned;
 	struct mount mount = { 0 };
@@ -172,11 +185,12 @@ void durability_warn(const char *path, int fd)
 		return;
 	if (find_mount_of(fd, &mount))
 		risk = mount_risk(&mount, 0);
-	if (risk == copy_on_write && is_crc32c_on_several_disks(fd)) {
-		warning("%s is on a Btrfs of several disks with the checksum crc32c, which cannot detect a stale block of a journal, so a mirror can lose acknowledged values; move it to ext4, XFS or a Btrfs made with '--csum xxhash' with 'paxosctl resize GROUP NEW_FILE', but replace the node instead if a disk of the mirror has ever been absent",
-			path);
-	} else if (risk == copy_on_write && lacks_checksums(fd)) {
+	if (risk == copy_on_write && lacks_checksums(fd)) {
 		warning("%s has no checksums (chattr +C), so a mirror can return stale data and lose acknowledged values; once the module is newer than 0.5.0, move it to a new file with 'paxosctl resize GROUP NEW_FILE', but replace the node instead if a disk of the mirror has ever been absent",
+			path);
+	} else if (risk == copy_on_write && is_crc32c_on_several_disks(fd) &&
+		   has_uniform_checksums(fd, status.st_size, source)) {
+		warning("%s is on a Btrfs of several disks with the checksum crc32c, which cannot detect a stale block of a journal before log format 5, so a mirror can lose acknowledged values; unless the group is still forming, upgrade all hosts and run 'paxosctl upgrade finalize GROUP', and replace the node if a disk of the mirror is absent before then",
 			path);
 	} else if (risk) {
 		warning("%s is on a file system (%s) that %s" USE_OTHER, path, mount.type, risk);

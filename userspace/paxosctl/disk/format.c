@@ -222,7 +222,7 @@ static int format_file(struct format *format)
 	if (!code)
 		code = write_layout(format, file.fd);
 	if (!code)
-		durability_warn(file.path, file.fd);
+		durability_warn(file.path, file.fd, NULL);
 	return backing_finish(&file, code);
 }
 

@@ -212,7 +212,7 @@ static int write_file(struct writer *writer)
 		return code;
 	}
 	if (!code)
-		durability_warn(file.path, file.fd);
+		durability_warn(file.path, file.fd, NULL);
 	return backing_finish(&file, code);
 }
 

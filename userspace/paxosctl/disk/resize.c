@@ -239,7 +239,7 @@ static int open_destination(struct resize *resize)
 		       backing_allocate(file, resize->copy.ring_size);
 		if (code)
 			return backing_finish(file, code);
-		durability_warn(to->path, file->fd);
+		durability_warn(to->path, file->fd, &resize->super);
 		to->fd = file->fd;
 		to->size = file->size;
 		return EXIT_DONE;

@@ -135,8 +135,7 @@ static void erase_own(uint8_t *block, uint64_t offset)
 		return;
 	}
 	for (unsigned int i = 0; i < PAXOS_BLOCK_SECTORS; i++)
-		if (le32toh(sector[i].crc) ==
-		    port_crc(&sector[i], offsetof(struct paxos_sector, crc)))
+		if (paxos_sector_intact(&sector[i]))
 			memset(&sector[i], 0, sizeof(sector[i]));
 }
 
