@@ -114,7 +114,7 @@ mount_mirror() { mount -t btrfs -o device=/dev/mapper/m1,device=/dev/mapper/m2 /
 
 new_mirror() { mkfs.btrfs -qfK -d raid1 -m raid1 /dev/mapper/m[12] >/dev/null && mount_mirror; }
 
-# Successive readers have different pids, so they use both disks.
+# Btrfs chooses a disk by the reader's pid, so several readers are more likely to use both.
 has_content() { # checksum
 	local i
 	for i in 1 2 3 4; do
@@ -123,16 +123,21 @@ has_content() { # checksum
 	done
 }
 
-# Btrfs chooses the disk by the reader's pid, so each disk has its turn.  The directory asks for
-# files without checksums.
+# The disk held a journal before, and the long lines reach that space, so stale blocks have valid
+# stamps.  The directory asks for files without checksums.  After the scrub, the disk must have the
+# content without its partner.
 survives_a_stale_disk() { # the disk's number
-	local sum
+	local sum partner=$((3 - $1))
+	paxosctl format "/dev/mapper/m$1" --force --cluster new --node 1 --voters 1 || return
 	new_mirror && chattr-full +C /mnt || return
 	new_node && paxosctl propose kv before && sync && mirror_table "m$1" error &&
-		lines_of acknowledged 20 | paxosctl propose kv --lines >/dev/null &&
+		{ long_lines 20 && lines_of acknowledged 20; } | paxosctl propose kv --lines >/dev/null &&
 		paxosctl down kv --force && sum=$(md5sum $file) && end_node &&
 		mirror_table "m$1" "linear /dev/nullb$1 0" && mount_mirror && has_content "$sum" &&
-		btrfs scrub start -B /mnt && lacks "no checksums|crc32c" eval 'run_node 2>&1' &&
+		btrfs scrub start -B /mnt && sync && mirror_table m$partner error || return
+	has_content "$sum" || sum=
+	mirror_table m$partner "linear /dev/nullb$partner 0" && [ -n "$sum" ] &&
+		lacks "no checksums|crc32c" eval 'run_node 2>&1' &&
 		is 20 eval 'paxosctl learn kv --raw | grep -c ^acknowledged'
 }
 
