@@ -234,7 +234,18 @@ grows_when_full() {
 	is_well 1 && fill 1 100 && same_logs 3
 }
 
+# The group never becomes safe to stop.  It begins to wait only for space when node 3 returns.
+grows_once_all_are_up() {
+	! fill 1 400 && stop_node 3 && comes_true 30 says 2 field 1 up || return
+	has_size 1 32 &
+	sleep 3
+	is 1 field 1 incarnation && with_conf 3 up && wait $!
+}
+
 begin "a full group"
+ok "a group starts" found
+ok "resize notices a full group while it waits" grows_once_all_are_up
+begin "another full group"
 ok "a group starts" found
 ok "one command on each host makes a full group writable" grows_when_full
 

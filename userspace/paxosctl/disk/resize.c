@@ -19,6 +19,7 @@
 #include "../procedure/node.h"
 #include "../procedure/step.h"
 #include "../procedure/unit.h"
+#include "../status/wait.h"
 #include "backing.h"
 #include "copy.h"
 #include "dormant.h"
@@ -109,9 +110,12 @@ static int stop_safely(struct resize *resize)
 		return code;
 	if (!resize->force && !is_stalled_by_space(&resize->status)) {
 		const char *outer = output_context("the node must restart, and only --force accepts an outage: ");
+		struct ipc *ipc = ipc_get(&code);
 
 		step_wait("wait", "waiting until the node is safe to stop");
-		code = node_wait(&resize->conf, "safe-to-stop");
+		/* The journals can become full during the wait. */
+		if (ipc)
+			code = wait_to_stop(ipc, resize->conf.group, is_stalled_by_space);
 		output_context(outer);
 	}
 	code = code ?: node_stop(&resize->conf);

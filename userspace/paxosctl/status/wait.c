@@ -38,6 +38,12 @@ struct safe_since {
 	uint64_t chosen;
 };
 
+/* A state of the group that also ends a wait for safe-to-stop. */
+struct stall {
+	bool (*holds)(const struct ipc_status *status);	/* NULL: none */
+	uint64_t since_us;				/* 0: it does not hold */
+};
+
 struct wait {
 	const char *what;
 	uint64_t slot;
@@ -48,6 +54,7 @@ struct wait {
 	struct verdict verdict;	/* of the current status */
 	struct safe_since safe;
 	bool (*reached)(struct wait *wait, const struct ipc_status *status);
+	struct stall stall;
 };
 
 /* In mode basic nobody leads. */
@@ -170,6 +177,19 @@ static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 	}
 	return wait->asked_us >= since->time_us + notice_ms * 1000 &&
 	       !untested_voter(wait, status) && !indispensable(wait, status);
+}
+
+/* A voter that lags or restarts can make the group look stalled for a moment. */
+static bool stays_stalled(struct wait *wait, const struct ipc_status *status)
+{
+	struct stall *stall = &wait->stall;
+
+	if (!stall->holds || !stall->holds(status)) {
+		stall->since_us = 0;
+		return false;
+	}
+	stall->since_us = stall->since_us ?: wait->asked_us;
+	return wait->asked_us - stall->since_us >= 2000ull * status->election_ms;
 }
 
 /* Waiting cannot repair a file.  A node that has to be replaced need not return. */
@@ -295,7 +315,7 @@ static int await(struct ipc *ipc, const char *group, struct wait *wait, int defa
 			return ipc_fail(ipc, error);
 		health_watch(&watch, status, wait->asked_us);
 		verdict_of(status, &wait->verdict);
-		if (wait->reached(wait, status))
+		if (wait->reached(wait, status) || stays_stalled(wait, status))
 			return EXIT_DONE;
 		if (wait->reached == is_leader_known && is_basic(status))
 			return fail(EXIT_UNHEALTHY, "group %s is in basic mode, which has no leader",
@@ -320,6 +340,16 @@ int wait_for(struct ipc *ipc, const char *group, const char *what, int default_m
 
 	select_condition(what, &wait);
 	return await(ipc, group, &wait, default_ms ?: TIMEOUT_MS, status);
+}
+
+int wait_to_stop(struct ipc *ipc, const char *group, bool (*stalled)(const struct ipc_status *))
+{
+	struct wait wait = { 0 };
+	struct ipc_status status;
+
+	select_condition("safe-to-stop", &wait);
+	wait.stall.holds = stalled;
+	return await(ipc, group, &wait, TIMEOUT_MS, &status);
 }
 
 static int wait_run(const struct args *args)
