@@ -228,22 +228,42 @@ ok "inspect takes a configuration file" with_conf 1 inspect
 grows_when_full() {
 	local i
 	! fill 1 400 && comes_true 30 refuses 4 '' px 1 status kv --check || return
-	px 1 status kv | grep -F 'paxosctl resize kv --size 32M' &&
+	px 1 status kv | grep -F "paxosctl resize $(conf 1) --size 32M" &&
 		lacks 'tolerance -' px 1 status kv || return
 	for i in 1 2 3; do has_size $i 32 || return; done
 	is_well 1 && fill 1 100 && same_logs 3
 }
 
+keeps_a_node_without_key() {
+	! fill 1 400 && comes_true 30 says -2 field 1 tolerance &&
+		mv "$(key_of 1)" /tmp/moved.key || return
+	refuses 4 'would not return after a stop: cannot open' with_conf 1 resize --size 32M &&
+		is 1 field 1 incarnation && mv /tmp/moved.key "$(key_of 1)"
+}
+
 # The group never becomes safe to stop.  It begins to wait only for space when node 3 returns.
 grows_once_all_are_up() {
-	! fill 1 400 && stop_node 3 && comes_true 30 says 2 field 1 up || return
+	stop_node 3 && comes_true 30 says 2 field 1 up &&
+		refuses 0 'bring back the missing voters' px 1 status kv || return
 	has_size 1 32 &
 	sleep 3
 	is 1 field 1 incarnation && with_conf 3 up && wait $!
 }
 
+sole_voter_grows() {
+	rm -rf /tmp/host? /tmp/*.img
+	blank 1
+	configure 1 /tmp/1.img 1
+	with_conf 1 init --size 16M && is_well 1 &&
+		refuses 4 'has 1 voter' with_conf 1 resize --size 32M &&
+		! fill 1 800 && has_size 1 32 && is_well 1 && fill 1 100
+}
+
+begin "a full sole voter"
+ok "it needs --force for a resize only until it is full" sole_voter_grows
 begin "a full group"
 ok "a group starts" found
+ok "resize does not stop a node that could not start again" keeps_a_node_without_key
 ok "resize notices a full group while it waits" grows_once_all_are_up
 begin "another full group"
 ok "a group starts" found

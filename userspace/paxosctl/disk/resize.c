@@ -86,8 +86,8 @@ static int choose_size(struct resize *resize, uint64_t device_size)
 			    " are needed: enlarge it, or name a larger device",
 			    resize->path, most, *size);
 	if (*size < old)
-		return fail(EXIT_REFUSED, "the journal has %" PRIu64
-			    " bytes and cannot shrink: replace the node instead", old);
+		return fail(EXIT_REFUSED, "the journal already has %" PRIu64
+			    " bytes and cannot shrink; only a new node can have a smaller one", old);
 	return EXIT_DONE;
 }
 
@@ -108,12 +108,11 @@ static int stop_safely(struct resize *resize)
 
 	if (code || !resize->running)
 		return code;
-	if (!resize->force && !is_stalled_by_space(&resize->status)) {
+	if (!resize->force) {
 		const char *outer = output_context("the node must restart, and only --force accepts an outage: ");
 		struct ipc *ipc = ipc_get(&code);
 
 		step_wait("wait", "waiting until the node is safe to stop");
-		/* The journals can become full during the wait. */
 		if (ipc)
 			code = wait_to_stop(ipc, resize->conf.group, is_stalled_by_space);
 		output_context(outer);

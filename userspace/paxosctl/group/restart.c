@@ -205,6 +205,7 @@ const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_
 		dup2(output, STDOUT_FILENO);
 		dup2(output, STDERR_FILENO);
 		settings = (struct settings) { .json = true };
+		output_context(NULL);
 		_exit(rehearse(status, path));
 	}
 	snprintf(text, RESTART_TEXT_MAX, "cannot check its files: %s", strerror(errno));

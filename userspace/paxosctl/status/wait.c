@@ -189,7 +189,7 @@ static bool stays_stalled(struct wait *wait, const struct ipc_status *status)
 		return false;
 	}
 	stall->since_us = stall->since_us ?: wait->asked_us;
-	return wait->asked_us - stall->since_us >= 2000ull * status->election_ms;
+	return wait->last || wait->asked_us - stall->since_us >= 2000ull * status->election_ms;
 }
 
 /* Waiting cannot repair a file.  A node that has to be replaced need not return. */
@@ -320,7 +320,7 @@ static int await(struct ipc *ipc, const char *group, struct wait *wait, int defa
 		if (wait->reached == is_leader_known && is_basic(status))
 			return fail(EXIT_UNHEALTHY, "group %s is in basic mode, which has no leader",
 				    status->group);
-		if (wait->reached == is_safe_to_stop && status->voter &&
+		if (wait->reached == is_safe_to_stop && status->voter && !wait->stall.since_us &&
 		    (status->voters == 1 || status->voters == 2))
 			return fail(EXIT_UNHEALTHY, "group %s has %s, so stopping this node always breaks its quorum; tolerating a failure takes 3 voters",
 				    status->group, status->voters == 1 ? "1 voter" : "2 voters");

@@ -10,7 +10,10 @@
  */
 int wait_for(struct ipc *ipc, const char *group, const char *what, int default_ms,
 	     struct ipc_status *status);
-/* Waits until the node is safe to stop, or @stalled has held for two election timeouts. */
+/*
+ * Like "safe-to-stop", but also ends once @stalled has held for two election timeouts, or holds at
+ * the timeout.
+ */
 int wait_to_stop(struct ipc *ipc, const char *group, bool (*stalled)(const struct ipc_status *));
 
 #endif

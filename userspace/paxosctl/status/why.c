@@ -288,8 +288,10 @@ static void say_room(json_t *list, const struct ipc_status *status)
 	    status->reason_code != PAXOS_REASON_JOURNAL_FILLING && !blocked)
 		return;
 	if (journal_full(status) || status->untrimmed)
-		say(list, "to add space without discarding anything, run on each host: paxosctl resize %s --size %"
-		    PRIu64 "M", status->group, 2 * (status->disk_size >> 20));
+		say(list, "to add space without discarding anything, %srun on each host with a smaller journal, full ones first: paxosctl resize %s --size %"
+		    PRIu64 "M",
+		    status->voters_up < status->voters ? "bring back the missing voters, then " : "",
+		    FILE_ARGUMENT(status), 2 * (status->disk_size >> 20));
 	if (log_is_reserved(status)) {
 		say(list, "the journal is %u%% full; %s frees space by itself: check that the disks and links of all members work, and %s",
 		    journal_percent(status), log_owner(status),
