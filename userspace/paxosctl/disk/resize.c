@@ -87,7 +87,8 @@ static int choose_size(struct resize *resize, uint64_t device_size)
 			    resize->path, most, *size);
 	if (*size < old)
 		return fail(EXIT_REFUSED, "the journal already has %" PRIu64
-			    " bytes and cannot shrink; only a new node can have a smaller one", old);
+			    " bytes and cannot shrink; only a new node can have a smaller one",
+			    old);
 	return EXIT_DONE;
 }
 
