@@ -220,19 +220,22 @@ static void reduce_promise(struct paxos_promise *promise)
 	}
 }
 
-/* Move the queue's contents to its start. */
+/* Move the queues' contents to the start of their pool. */
 static void reduce_queue(struct paxos_replica *r)
 {
-	struct paxos_queued queue[PAXOS_QUEUE_MAX] = {};
-	u32 length = r->proposer.queue_tail - r->proposer.queue_head;
+	struct paxos_turns old = r->turns;
+	u16 link = 0;
 
-	for (u32 i = 0; i < length; i++) {
-		queue[i] = r->proposer.queue[(r->proposer.queue_head + i) % PAXOS_QUEUE_MAX];
-		intern_value(&queue[i].entry.value);
+	CLEAR(r->turns);
+	/* The turn decides only between two members' queues, and so does the order of arrival. */
+	r->turns.members = old.members;
+	for (u32 i = 0; i < PAXOS_MEMBERS_MAX; i++) {
+		r->turns.queue[i].count = old.queue[i].count;
+		for (u16 at = old.queue[i].first; at; at = old.next[at - 1]) {
+			r->turns.element[link] = old.element[at - 1];
+			intern_value(&r->turns.element[link++].entry.value);
+		}
 	}
-	memcpy(r->proposer.queue, queue, sizeof(queue));
-	r->proposer.queue_head = 0;
-	r->proposer.queue_tail = length;
 }
 
 static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
@@ -254,6 +257,7 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	/* Flow control, which values of two bytes never reach, and batching for reliable paths. */
 	CLEAR(r->proposer.open_limit);
 	CLEAR(r->pipeline);
+	CLEAR(r->share);
 	CLEAR(r->pending.retried_slot);
 	CLEAR(r->deferred);
 	/* Only a restart or a change depends on the commit index in the journal. */

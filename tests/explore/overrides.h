@@ -26,6 +26,7 @@
 #define PAXOS_FILTER_BITS		64u
 #define PAXOS_TABLE_SIZE_MAX		2048u
 #define PAXOS_WAITING_MAX		4u
+#define PAXOS_SHARED			48u	/* more than any budget proposes */
 #define PAXOS_QUEUE_MAX			4u
 #define PAXOS_CLIENTS_OUTSTANDING	2u
 #define PAXOS_BARRIERS_MAX		4u

@@ -395,6 +395,12 @@ void lab_propose(struct lab *lab, u8 which, const char *text, u64 cookie)
 	paxos_buf_put(buf);
 }
 
+/* Give @which the share of the only busy node, until it has delivered a window of slots. */
+void lab_widen_share(struct lab *lab, u8 which)
+{
+	lab->node[which].replica->share = (struct paxos_share) { .own_before = 2 * PAXOS_WINDOW };
+}
+
 /* Somebody asks @asked for a change; @other is of a REPLACE. */
 void lab_member(struct lab *lab, u8 asked, u8 op, u8 which, u8 other, bool force, u64 cookie)
 {

@@ -154,6 +154,7 @@ void lab_restart(struct lab *lab, u8 node);
 void lab_event(struct lab *lab, u8 node, struct paxos_event event);
 void lab_tick(struct lab *lab, u8 node, u32 ms);
 void lab_propose(struct lab *lab, u8 node, const char *text, u64 cookie);
+void lab_widen_share(struct lab *lab, u8 node);
 void lab_member(struct lab *lab, u8 node, u8 op, u8 which, u8 other, bool force, u64 cookie);
 u8 lab_node_at(struct lab *lab, u8 node, u32 index);
 void lab_write(struct lab *lab, u8 node);

@@ -17,6 +17,7 @@
 #include "../format/table.h"
 #include "../state/durable.h"
 #include "../state/slots.h"
+#include "../turn.h"
 
 /*
  * The bytes of values that a node may have in flight: PAXOS_OPEN_BYTES, and more on a long path
@@ -31,8 +32,12 @@
 #ifndef PAXOS_WAITING_MAX
 #define PAXOS_WAITING_MAX	512u	/* local proposals that have not been issued yet */
 #endif
+#ifndef PAXOS_SHARED
+#define PAXOS_SHARED		768u	/* local proposals, divided among the members (share.c) */
+#endif
 #ifndef PAXOS_QUEUE_MAX
-#define PAXOS_QUEUE_MAX		1024u	/* forwarded proposals that wait for a slot */
+/* Proposals that wait at the leader for a slot: the sum of all shares, and a window to spare. */
+#define PAXOS_QUEUE_MAX		(PAXOS_SHARED + 3 * PAXOS_WINDOW)
 #endif
 #ifndef PAXOS_CLIENTS_OUTSTANDING
 #define PAXOS_CLIENTS_OUTSTANDING 256u	/* proposals with a client id in flight */
@@ -129,6 +134,29 @@ struct paxos_queued {
 	u64 epoch;			/* as in struct paxos_waiting */
 };
 
+struct paxos_member_queue {
+	u16 first, last;		/* links; @last is valid unless @count is 0 */
+	u16 count;
+};
+
+/* The proposals that wait at the leader for a slot.  The queues are empty on a follower. */
+struct paxos_turns {
+	u32 members;			/* those whose queue is not empty */
+	u32 turn;			/* the member whose turn it is */
+	u32 weight;			/* of the values that it has proposed in this turn */
+	u16 count;			/* elements in use */
+	u16 released;			/* the list of elements that were in use and are free */
+	struct paxos_member_queue queue[PAXOS_MEMBERS_MAX];
+	u16 next[PAXOS_QUEUE_MAX];	/* each element's successor in its list */
+	struct paxos_queued element[PAXOS_QUEUE_MAX];
+};
+
+/* The weight of the recently delivered entries, in periods of one window. */
+struct paxos_share {
+	u32 all;			/* in the current period */
+	u32 own, own_before;		/* this node's part of that, and of the previous period */
+};
+
 /* Phase 2 of this node's own ballot; valid while it leads. */
 struct paxos_proposer {
 	/*
@@ -141,8 +169,6 @@ struct paxos_proposer {
 	u64 open_bytes;			/* of the values that are proposed and undecided */
 	u64 open_limit;			/* for @open_bytes; grows to PAXOS_OPEN_BYTES_MAX */
 	u64 resent_commit;		/* the commit index when ACCEPTs were last repeated */
-	u32 queue_head, queue_tail;	/* free-running indices; the queue is empty on a follower */
-	struct paxos_queued queue[PAXOS_QUEUE_MAX];
 };
 
 /* The recently delivered bytes, which determine how many may be in flight. */
@@ -219,6 +245,7 @@ struct paxos_outstanding {
 /* This node's own proposals, from submission until they are answered. */
 struct paxos_pending {
 	u32 waiting_head, waiting_tail;	/* free-running indices */
+	u64 waiting_bytes;		/* the total length of the waiting values */
 	struct paxos_waiting waiting[PAXOS_WAITING_MAX];
 	u64 sequence;			/* for the next proposal without a client id; from 1 */
 	/* Proposals without a client id, indexed by sequence number (rule 8). */
@@ -366,9 +393,20 @@ void paxos_deferred_forget_member(struct paxos_replica *r, unsigned int member);
 
 /* forward.c */
 bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal_id *id);
-bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch);
 void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
 		      struct paxos_effects *fx);
+
+/* turns.c */
+bool paxos_turns_add(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch);
+bool paxos_turns_has(const struct paxos_replica *r, const struct paxos_proposal_id *id);
+unsigned int paxos_turns_choose(struct paxos_replica *r, u32 ready);
+void paxos_turns_charge(struct paxos_replica *r, u32 length);
+const struct paxos_queued *paxos_turns_first(const struct paxos_replica *r, unsigned int member);
+void paxos_turns_remove(struct paxos_replica *r, unsigned int member);
+void paxos_turns_clear(struct paxos_replica *r);
+
+/* share.c */
+void paxos_share_delivered(struct paxos_replica *r, const struct paxos_entry *entry);
 
 /* pending.c */
 bool paxos_pending_allowed(const struct paxos_replica *r);

@@ -21,10 +21,10 @@
 /* Is exactly one small value waiting for a slot? */
 static bool one_small_value_waits(const struct paxos_replica *r)
 {
-	u32 queued = r->proposer.queue_tail - r->proposer.queue_head;
+	u32 queued = r->turns.count;
 	u32 waiting = r->pending.waiting_tail - r->pending.waiting_head;
 	const struct paxos_value *value = queued ?
-		&r->proposer.queue[r->proposer.queue_head % PAXOS_QUEUE_MAX].entry.value :
+		&paxos_turns_first(r, __builtin_ctz(r->turns.members))->entry.value :
 		&r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX].value;
 
 	return queued + waiting == 1 && value->length <= VALUE_BYTES;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Forwarded proposals: the leader's queue, and relaying for a node that cannot reach the leader.
+ * Forwarded proposals: receiving them, and relaying for a node that cannot reach the leader.
  *
  * Only the leader proposes (the distinguished proposer of Paxos Made Simple, section 2.4), so the
  * other nodes send it their proposals in FORWARD messages.  These get no reply and may be dropped
  * at any point, because the origin retries each proposal until it is delivered (pending.c).
  *
- * This file fills @r->proposer.queue in the step for a FORWARD, and propose.c drains it.
+ * The step for a FORWARD fills the leader's queues (turns.c), and propose.c drains them.
  */
 #include "../state/state.h"
 
@@ -18,7 +18,6 @@ bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal
 {
 	struct paxos_slot *at;
 	u64 slot;
-	u32 i;
 
 	for (slot = r->delivered + 1; slot < paxos_open_end(r); slot++) {
 		at = paxos_slot_at(r, slot);
@@ -26,21 +25,7 @@ bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal
 		    !(at->chosen && at->entry.ordered))
 			return true;
 	}
-	for (i = r->proposer.queue_head; i != r->proposer.queue_tail; i++)
-		if (paxos_id_equal(&r->proposer.queue[i % PAXOS_QUEUE_MAX].entry.id, id))
-			return true;
-	return false;
-}
-
-/* Queue @entry and take a reference to its value.  Returns false if the queue is full. */
-bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
-{
-	if (r->proposer.queue_tail - r->proposer.queue_head == PAXOS_QUEUE_MAX)
-		return false;
-	r->proposer.queue[r->proposer.queue_tail % PAXOS_QUEUE_MAX].epoch = epoch;
-	paxos_entry_assign(&r->proposer.queue[r->proposer.queue_tail++ % PAXOS_QUEUE_MAX].entry,
-			   entry);
-	return true;
+	return paxos_turns_has(r, id);
 }
 
 /*
@@ -106,7 +91,7 @@ void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
 			continue;
 		if (m->flags & PAXOS_FLAG_RETRY && paxos_forward_is_known(r, &item.entry.id))
 			continue;
-		if (!paxos_forward_enqueue(r, &item.entry, forwarded_epoch(r, &item)))
+		if (!paxos_turns_add(r, &item.entry, forwarded_epoch(r, &item)))
 			return;
 	}
 }

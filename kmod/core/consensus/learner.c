@@ -93,6 +93,7 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	chosen->entry = at->entry;
 	if (at->entry.type != PAXOS_ENTRY_NOOP && r->pending.unanswered)
 		paxos_pending_delivered(r, chosen, first, fx);
+	paxos_share_delivered(r, &at->entry);
 	r->delivered++;
 	if (chosen->type == PAXOS_ENTRY_CONFIG ||
 	    r->delivered + 1 == r->table.newest.slot + PAXOS_WINDOW)

@@ -100,7 +100,8 @@ static bool answer_if_settled(struct paxos_replica *r, const struct paxos_waitin
 
 /*
  * Queue a proposal and take a reference to its value, or answer it at once if it is refused or
- * already delivered.  Returns false, without any change, if the queue is full.
+ * already delivered.  Returns false, without any change, if there is no room.  A CONFIG may
+ * exceed this node's share, because it does not take turns with the callers' values.
  */
 bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *waiting,
 		       struct paxos_effects *fx)
@@ -118,7 +119,8 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 		answer_outcome(fx, cookie, PAXOS_OUTCOME_FULL);
 		return true;
 	}
-	if (r->pending.waiting_tail - r->pending.waiting_head == PAXOS_WAITING_MAX)
+	if (waiting->type == PAXOS_ENTRY_VALUE ? paxos_replica_share_used(r) :
+	    r->pending.waiting_tail - r->pending.waiting_head == PAXOS_WAITING_MAX)
 		return false;
 	*w = *waiting;
 	if (w->client && !w->epoch)
@@ -126,11 +128,13 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 	if (w->value.buf)
 		paxos_buf_get(w->value.buf);
 	r->pending.waiting_tail++;
+	r->pending.waiting_bytes += w->value.length;
 	return true;
 }
 
-static void drop_waiting(struct paxos_waiting *w)
+static void drop_waiting(struct paxos_replica *r, struct paxos_waiting *w)
 {
+	r->pending.waiting_bytes -= w->value.length;
 	if (w->value.buf)
 		paxos_buf_put(w->value.buf);
 	*w = (struct paxos_waiting) {};
@@ -170,7 +174,7 @@ void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effe
 
 		if (w->cookie == cookie) {
 			answer_unsent(fx, w, PAXOS_OUTCOME_WITHDRAWN);
-			drop_waiting(w);
+			drop_waiting(r, w);
 			remove_waiting(r, i);
 			return;
 		}
@@ -235,7 +239,7 @@ static struct paxos_waiting *next_to_issue(struct paxos_replica *r, struct paxos
 		if (fx->answers == PAXOS_ANSWERS_MAX)
 			break;
 		paxos_answer(fx, w->cookie, &refused);
-		drop_waiting(w);
+		drop_waiting(r, w);
 	}
 	return NULL;
 }
@@ -282,6 +286,7 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r, struct pa
 		r->pending.retry_us = ~0ull;
 	r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
 	r->pending.waiting_head++;
+	r->pending.waiting_bytes -= o->entry.value.length;
 	r->pending.unanswered++;
 	r->pending.unanswered_bytes += o->entry.value.length;
 	return o;
@@ -509,7 +514,7 @@ static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 	while ((o = next_due_retry(r, &scan, fx))) {
 		if (sent++ == PAXOS_RESENDS_MAX ||
 		    !(paxos_forward_is_known(r, &o->entry.id) ||
-		      paxos_forward_enqueue(r, &o->entry, o->epoch))) {
+		      paxos_turns_add(r, &o->entry, o->epoch))) {
 			r->pending.retry_us = r->now_us;
 			return;
 		}
@@ -596,7 +601,7 @@ static void refuse_waiting(struct paxos_replica *r, struct paxos_effects *fx,
 			continue;
 		}
 		answer_unsent(fx, w, outcome);
-		drop_waiting(w);
+		drop_waiting(r, w);
 	}
 	r->pending.waiting_tail = to;
 }
@@ -720,7 +725,7 @@ void paxos_pending_clear(struct paxos_replica *r)
 	u32 i;
 
 	for (; r->pending.waiting_head != r->pending.waiting_tail; r->pending.waiting_head++)
-		drop_waiting(&r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX]);
+		drop_waiting(r, &r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX]);
 	for (i = 0; i < OUTSTANDING_MAX; i++)
 		paxos_entry_clear(&paxos_outstanding_at(r, i)->entry);
 }

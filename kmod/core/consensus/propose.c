@@ -170,42 +170,65 @@ static bool may_admit(struct paxos_replica *r, const struct paxos_entry *entry, 
 	return paxos_clients_admit(&r->table, &entry->id, epoch);
 }
 
-/* Propose or drop the oldest queued proposal.  Returns false if there is none, or no room. */
+/* Propose or drop @queued, the oldest proposal of @member.  Returns false if there is no room. */
 static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx,
-			   struct paxos_accepts *a)
+			   struct paxos_accepts *a, unsigned int member,
+			   const struct paxos_queued *queued)
 {
-	struct paxos_queued *queued = &r->proposer.queue[r->proposer.queue_head % PAXOS_QUEUE_MAX];
-	struct paxos_entry *entry = &queued->entry;
+	const struct paxos_entry *entry = &queued->entry;
 
-	if (r->proposer.queue_head == r->proposer.queue_tail)
-		return false;
 	/* A proposal that may not have a slot is dropped, and its origin retries it. */
 	if (!lacks_space(r, fx, entry->type) && may_admit(r, entry, queued->epoch) &&
 	    !propose_entry(r, fx, a, entry))
 		return false;
-	paxos_entry_clear(entry);
-	r->proposer.queue_head++;
+	paxos_turns_charge(r, entry->value.length);
+	paxos_turns_remove(r, member);
 	return true;
 }
 
 /*
  * Propose the oldest waiting local proposal.  It is issued only when a slot is available, so that
  * it can be withdrawn until then.  Returns true if one was issued, even if it was not admitted.
+ * Requires can_fit_slot() for a value of any length.
  */
 static bool propose_own(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a)
 {
-	static const struct paxos_entry largest = { .value.length = PAXOS_VALUE_MAX };
 	struct paxos_outstanding *own;
-	u8 type = paxos_pending_next(r);
 	struct paxos_slot *slot;
 
-	if (!type || !can_fit_slot(fx, &largest) || lacks_space(r, fx, type))
+	if (lacks_space(r, fx, paxos_pending_next(r)))
 		return false;
 	slot = paxos_slot_alloc(r, r->proposer.next_slot);
 	own = slot ? paxos_pending_issue(r, fx) : NULL;
 	if (!own || !may_admit(r, &own->entry, own->epoch))
 		return own;
+	paxos_turns_charge(r, own->entry.value.length);
 	return propose_in(r, fx, a, slot, &own->entry);
+}
+
+/*
+ * Propose for the member whose turn it is.  A member keeps its turn while the batch has no room for
+ * its value, because smaller values of other members could otherwise overtake it forever.
+ */
+static bool propose_in_turn(struct paxos_replica *r, struct paxos_effects *fx,
+			    struct paxos_accepts *a)
+{
+	static const struct paxos_entry largest = { .value.length = PAXOS_VALUE_MAX };
+	u32 ready = r->turns.members | (paxos_pending_next(r) ? paxos_bit(r->self) : 0);
+	const struct paxos_queued *queued;
+	unsigned int member;
+
+	for (; ready; ready &= ~paxos_bit(member)) {
+		member = paxos_turns_choose(r, ready);
+		queued = paxos_turns_first(r, member);
+		if (queued)
+			return propose_queued(r, fx, a, member, queued);
+		if (!can_fit_slot(fx, &largest))
+			return false;
+		if (propose_own(r, fx, a))
+			return true;
+	}
+	return false;
 }
 
 /* Does a configuration that was replaced still govern the next slot? */
@@ -217,8 +240,8 @@ static bool needs_filler(const struct paxos_replica *r)
 }
 
 /*
- * Rule 13: after a CONFIG, fill the old configuration's remaining slots with no-ops instead of
- * waiting for values.  The old members are needed until all of those slots are chosen.
+ * Rule 13: after a CONFIG, fill the old configuration's remaining slots with no-ops.  The old
+ * members are needed until all of those slots are chosen, which takes longer with large values.
  */
 static bool propose_filler(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_accepts *a)
@@ -256,8 +279,7 @@ static bool propose_next(struct paxos_replica *r, struct paxos_effects *fx, stru
 		entry = recovered_entry(r, r->proposer.next_slot);
 		return !lacks_space(r, fx, entry.type) && propose_entry(r, fx, a, &entry);
 	}
-	return propose_format(r, fx, a) || propose_queued(r, fx, a) ||
-	       propose_own(r, fx, a) || propose_filler(r, fx, a);
+	return propose_format(r, fx, a) || propose_filler(r, fx, a) || propose_in_turn(r, fx, a);
 }
 
 /* Is there anything to propose in the next slot, whether or not the window allows it? */
@@ -265,7 +287,7 @@ bool paxos_propose_has_next(const struct paxos_replica *r)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, r->proposer.next_slot);
 
-	return r->proposer.queue_head != r->proposer.queue_tail || paxos_pending_next(r) ||
+	return r->turns.members || paxos_pending_next(r) ||
 	       r->proposer.noop_due || r->proposer.next_slot <= r->phase1.reported_slot ||
 	       (at && at->chosen) || needs_filler(r) || paxos_noop_raises_format(r);
 }
@@ -323,8 +345,7 @@ void paxos_propose_stop(struct paxos_replica *r)
 {
 	struct paxos_proposer *p = &r->proposer;
 
-	for (; p->queue_head != p->queue_tail; p->queue_head++)
-		paxos_entry_clear(&p->queue[p->queue_head % PAXOS_QUEUE_MAX].entry);
+	paxos_turns_clear(r);
 	r->ballot = 0;
 	r->phase1.promises = 0;
 	p->open_bytes = 0;

@@ -110,8 +110,7 @@ static bool round_is_done(const struct paxos_replica *r)
 {
 	return r->basic.in_round && paxos_leads(r) && r->delivered + 1 == r->proposer.next_slot &&
 	       r->phase1.reported_slot < r->proposer.next_slot && r->commit_sent == r->commit &&
-	       (paxos_basic_closing(r) ||
-		(r->proposer.queue_head == r->proposer.queue_tail && !paxos_pending_any(r)));
+	       (paxos_basic_closing(r) || (!r->turns.members && !paxos_pending_any(r)));
 }
 
 /*
@@ -168,8 +167,7 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!paxos_is_basic(r))
 		return;
 	/* Every waiting proposal has a slot, including those from earlier rounds. */
-	r->basic.round_full |= paxos_leads(r) && r->proposer.queue_head == r->proposer.queue_tail &&
-			       r->now_us < r->pending.retry_us;
+	r->basic.round_full |= paxos_leads(r) && !r->turns.members && r->now_us < r->pending.retry_us;
 	if (round_is_done(r)) {
 		shrink_backoff(r);
 		r->basic.in_round = false;

@@ -208,7 +208,9 @@ struct paxos_replica {
 	struct paxos_acceptor acceptor;
 	struct paxos_phase1 phase1;
 	struct paxos_proposer proposer;
+	struct paxos_turns turns;
 	struct paxos_pipeline pipeline;
+	struct paxos_share share;
 	struct paxos_deferred deferred;
 	struct paxos_pending pending;
 	struct paxos_learner_state learner;

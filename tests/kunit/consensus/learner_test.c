@@ -335,6 +335,7 @@ static void no_more_than_a_session_window_is_in_flight(struct kunit *test)
 
 	lab_propose(lab, C, "v", 1);
 	id = forwarded_id(lab, A);
+	lab_widen_share(lab, C);
 	for (i = 1; i < PAXOS_DEDUP_WINDOW + 5; i++)
 		lab_propose(lab, C, "v", i + 1);
 	while ((letter = lab_take(lab, C, A, PAXOS_FORWARD)))

@@ -159,6 +159,7 @@ static void clients_wait_for_room(struct kunit *test)
 	struct letter *letter;
 	u32 i, items = 0;
 
+	lab_widen_share(lab, C);
 	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING + 2; i++)
 		propose_client(lab, C, 1000 + i, 1, 1 + i);
 	while ((letter = lab_take(lab, C, A, PAXOS_FORWARD)))

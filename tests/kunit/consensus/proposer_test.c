@@ -520,6 +520,7 @@ static void no_more_than_a_window_is_open(struct kunit *test)
 	u64 ballot = lab_elect(lab, A);
 	u32 i;
 
+	lab_widen_share(lab, A);
 	for (i = 0; i < PAXOS_WINDOW + 20; i++)
 		lab_propose(lab, A, "v", i + 1);
 	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, PAXOS_WINDOW + 1ull);

@@ -260,6 +260,7 @@ static void row_37_the_old_voters_confirm_nothing(struct kunit *test)
 	for (i = 0; i < 3; i++)
 		config.member[i].voter = false;
 	propose_config(lab, &config);
+	lab_widen_share(lab, A);
 	for (i = 0; i < PAXOS_WINDOW; i++)
 		lab_propose(lab, A, "v", 100 + i);
 	for (i = 0; i < 4; i++)

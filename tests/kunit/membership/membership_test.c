@@ -533,6 +533,7 @@ static void row_37_no_barrier_of_the_old_members(struct kunit *test)
 	KUNIT_ASSERT_EQ(test, lab->node[D].replica->commit, s - 1);
 	/* A hears no votes, but the answers to its heartbeats. */
 	propose_config(lab, A, 7 << D);
+	lab_widen_share(lab, A);
 	for (i = 0; i < PAXOS_WINDOW + 10; i++)
 		lab_propose(lab, A, "v", i + 1);
 	KUNIT_EXPECT_EQ(test, a->proposer.next_slot, last + 1);
@@ -799,6 +800,7 @@ static void addresses_outlast_a_full_queue(struct kunit *test)
 	const struct paxos_config *config;
 	u32 i;
 
+	lab_widen_share(lab, A);
 	for (i = 0; i < PAXOS_WAITING_MAX; i++)
 		lab_propose(lab, A, "v", 0);
 	paxos_config_node_encode(&b, data);

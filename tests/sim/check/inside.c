@@ -12,9 +12,9 @@ const char *inside_busy(const struct node *node)
 	const struct paxos_replica *r = node->replica;
 	u32 i;
 
-	if (r->proposer.queue_head != r->proposer.queue_tail && !paxos_leads(r))
+	if (r->turns.members && !paxos_leads(r))
 		return "queue of who does not lead";
-	if (r->pending.waiting_head != r->pending.waiting_tail)
+	if (r->pending.waiting_head != r->pending.waiting_tail || r->pending.waiting_bytes)
 		return "waiting proposals";
 	for (i = 0; i < PAXOS_DEDUP_WINDOW; i++)
 		if (r->pending.outstanding[i].entry.type)

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The share: how many of its own values a node may hold, from their submission to their delivery.
+ *
+ * A node's values leave it in FIFO order, and then wait in the leader's queue.  Further values stay
+ * with the caller of the core, where their sources can take turns.  The shares have two purposes:
+ *
+ * - Their sum fits in the leader's queues, so the leader does not have to drop a value.
+ * - A share is a few rounds' worth of the node's turns, so a new value waits only that long.
+ *
+ * Each member gets an equal part of PAXOS_SHARED.  It adds its own entries among the last one to
+ * two windows of the log, so that a node which is the only busy one can fill the window in a group
+ * of any size.  The sum of the shares is thus at most PAXOS_SHARED and two windows.  It can be more
+ * for a moment, because a share that shrinks takes no value back.
+ *
+ * Agreement does not depend on any of this.  This file owns @r->share.
+ */
+#include "../state/state.h"
+
+/* @entry is being delivered. */
+void paxos_share_delivered(struct paxos_replica *r, const struct paxos_entry *entry)
+{
+	u32 weight = paxos_weight(entry->value.length);
+	struct paxos_share *s = &r->share;
+
+	if (entry->id.origin == r->settings.node)
+		s->own += weight;
+	s->all += weight;
+	if (s->all >= PAXOS_WINDOW)
+		*s = (struct paxos_share) { .own_before = s->own };
+}
+
+/*
+ * Has this node used up its share, so that it takes no further value?  A share of one window allows
+ * the bytes of one pipeline (pipeline.c).  Two are enough to keep the pipeline full.
+ */
+bool paxos_replica_share_used(struct paxos_replica *r)
+{
+	const struct paxos_pending *p = &r->pending;
+	u32 waiting = p->waiting_tail - p->waiting_head;
+	u32 share = r->share.own + r->share.own_before +
+		    PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
+	u64 bytes = p->waiting_bytes + p->unanswered_bytes;
+
+	return waiting == PAXOS_WAITING_MAX || waiting + p->unanswered >= share ||
+	       !paxos_pipeline_has_room(r, bytes * PAXOS_WINDOW / port_min(share, 2 * PAXOS_WINDOW));
+}
