@@ -17,8 +17,8 @@ $(error paxos.ko requires a 64-bit kernel)
 endif
 
 paxos-y := $(addprefix kmod/, \
-	main.o api.o buf.o calls.o container.o exports.o extack.o group.o groups.o learners.o \
-	pins.o request.o trace.o unload.o)
+	main.o api.o backlog.o buf.o calls.o container.o exports.o extack.o group.o groups.o \
+	learners.o pins.o request.o trace.o unload.o)
 paxos-y += $(addprefix kmod/engine/, \
 	backing.o claims.o disktest.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o \
 	profiles.o receive.o reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)

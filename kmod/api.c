@@ -406,6 +406,7 @@ static int submit_async(struct paxos_call *call, struct module *owner, paxos_don
 	if (!call)
 		return -ENOMEM;
 	call->callback = (struct paxos_callback) { .done = done, .ctx = ctx, .owner = owner };
+	call->request.caller_id = done;
 	if (!done || !try_module_get(owner))
 		goto free;
 	err = submit_call(call);

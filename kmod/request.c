@@ -4,9 +4,10 @@
  *
  * A request is queued from any context, under an IRQ-safe spinlock.  From then on the engine lock
  * protects it.  It is "waiting" until it is passed to the core, "given" until the core reports its
- * outcome, and then "done".  Proposals and barriers each wait in a line, in which the origins take
- * turns.  All other requests are "commands".  They have their own list, so that they do not wait
- * behind requests that the core has no space for.
+ * outcome, and then "done".  Proposals and barriers each wait in a line.  They are offered to the
+ * core in the order of their arrival, until it has no room for one.  The rest then move to the
+ * line's backlog, where their callers take turns (backlog.c).  All other requests are "commands".
+ * They have their own list, so that they do not wait behind a backlog.
  *
  * The caller owns the request's memory again when its done() callback is called.  That happens
  * exactly once and with no lock held, from the engine thread, the watchdog or the group's teardown.
@@ -15,8 +16,9 @@
  * deadline had passed.
  *
  * Most requests complete long before their deadline.  Requests therefore enter the deadline tree
- * only when the earliest deadline outside the tree has passed.  That visits each request in a line
- * at most once, and abandoning a request visits no other, so long lines slow down neither.
+ * only with their move to a backlog, or when the earliest deadline outside the tree has passed.  That
+ * visits each request in a line at most once, and abandoning a request visits no other, so long
+ * lines slow down neither.
  */
 #include <linux/ktime.h>
 
@@ -26,10 +28,8 @@
 
 static void line_init(struct paxos_line *line)
 {
-	u32 origin;
-
-	for (origin = 0; origin < PAXOS_ORIGINS; origin++)
-		INIT_LIST_HEAD(&line->from[origin]);
+	paxos_backlog_init(&line->backlog);
+	INIT_LIST_HEAD(&line->arrived);
 }
 
 void paxos_queue_init(struct paxos_queue *queue)
@@ -107,14 +107,11 @@ static void sort_if_unsorted(struct paxos_queue *queue, struct paxos_request *re
 static void sort_line(struct paxos_queue *queue, struct paxos_line *line)
 {
 	struct paxos_request *request;
-	u32 origin;
 
-	for (origin = 0; origin < PAXOS_ORIGINS; origin++) {
-		list_for_each_entry_reverse(request, &line->from[origin], list) {
-			if (request->cookie <= queue->sorted_cookie)
-				break;
-			sort_if_unsorted(queue, request);
-		}
+	list_for_each_entry_reverse(request, &line->arrived, list) {
+		if (request->cookie <= queue->sorted_cookie)
+			break;
+		sort_if_unsorted(queue, request);
 	}
 }
 
@@ -142,22 +139,26 @@ static struct paxos_line *line_of(struct paxos_queue *queue, const struct paxos_
 }
 
 /* Count @request as waiting, and return the list that the caller must add it to. */
-static struct list_head *begin_waiting(struct paxos_queue *queue,
-				       const struct paxos_request *request)
+static struct list_head *begin_waiting(struct paxos_queue *queue, struct paxos_request *request)
 {
 	struct paxos_line *line = line_of(queue, request);
 
+	request->place = PAXOS_PLACE_LIST;
 	if (!line)
 		return &queue->commands;
 	line->count++;
-	return &line->from[request->origin];
+	return &line->arrived;
 }
 
 static inline void end_waiting(struct paxos_queue *queue, struct paxos_request *request)
 {
 	struct paxos_line *line = line_of(queue, request);
 
-	list_del(&request->list);
+	if (unlikely(request->place == PAXOS_PLACE_BACKLOG))
+		paxos_backlog_remove(&line->backlog, request);
+	else
+		list_del(&request->list);
+	request->place = PAXOS_PLACE_NONE;
 	if (line)
 		line->count--;
 }
@@ -210,10 +211,12 @@ void paxos_queue_take(struct paxos_queue *queue)
 		take_incoming(queue);
 }
 
-/* Mark @request as given.  Call this before the step, because the core may complete it there. */
-void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
+/*
+ * Mark @request as given before a step, because the core may complete it there.  It keeps its place
+ * until paxos_queue_given() confirms that.
+ */
+void paxos_queue_offer(struct paxos_queue *queue, struct paxos_request *request)
 {
-	end_waiting(queue, request);
 	hash_add(queue->given, &request->hash, request->cookie);
 	if (request->kind == PAXOS_KIND_PROPOSE)
 		queue->proposals_given++;
@@ -221,15 +224,30 @@ void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
 		queue->barriers_given++;
 }
 
-/* The core had no space for @request.  It keeps its place and its turn. */
+/* The core has taken the offered @request, and may have completed it already. */
+void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
+{
+	if (request->place != PAXOS_PLACE_NONE)
+		end_waiting(queue, request);
+}
+
+/* The core had no space for the offered @request.  It keeps its place and its turn. */
 void paxos_queue_refused(struct paxos_queue *queue, struct paxos_request *request)
 {
-	struct paxos_line *line = line_of(queue, request);
-
 	end_given(queue, request);
-	list_add(&request->list, begin_waiting(queue, request));
-	if (line)
-		line->turn = request->origin + 1;
+}
+
+/* The requests in @line have to wait, so move the new ones to its backlog. */
+void paxos_queue_hold(struct paxos_queue *queue, struct paxos_line *line)
+{
+	struct paxos_request *request, *next;
+
+	list_for_each_entry_safe(request, next, &line->arrived, list) {
+		sort_if_unsorted(queue, request);
+		request->place = PAXOS_PLACE_BACKLOG;
+		paxos_backlog_add(&line->backlog, request);
+	}
+	INIT_LIST_HEAD(&line->arrived);
 }
 
 /* Return the given request with @cookie, or NULL. */
@@ -284,7 +302,7 @@ void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request
 	}
 	if (paxos_request_given(request))
 		end_given(queue, request);
-	else
+	if (request->place != PAXOS_PLACE_NONE)
 		end_waiting(queue, request);
 	list_add_tail(&request->list, &queue->done);
 	atomic_dec(&queue->pending);

@@ -13,6 +13,7 @@
 #include <linux/spinlock.h>
 #include <linux/types.h>
 
+#include "backlog.h"
 #include "buf.h"
 #include "core/effects.h"
 
@@ -32,19 +33,18 @@ enum paxos_kind {
 	PAXOS_KIND_FINALIZE,
 };
 
-/* Who made a request.  No origin has to wait for the backlog of another. */
-enum paxos_origin {
-	PAXOS_ORIGIN_KERNEL,
-	PAXOS_ORIGIN_ADMIN,		/* a process with CAP_NET_ADMIN */
-	PAXOS_ORIGIN_USER,		/* any other member of the group's gid */
-	PAXOS_ORIGINS
-};
-
 /* Where the queue keeps a request's deadline. */
 enum paxos_deadline {
 	PAXOS_DEADLINE_NONE,
 	PAXOS_DEADLINE_UNSORTED,	/* it applies, but is not in the tree yet */
 	PAXOS_DEADLINE_SORTED,		/* in paxos_queue.deadlines */
+};
+
+/* Where a request waits for the core. */
+enum paxos_place {
+	PAXOS_PLACE_NONE,
+	PAXOS_PLACE_LIST,		/* in paxos_line.arrived or paxos_queue.commands */
+	PAXOS_PLACE_BACKLOG,
 };
 
 /* A caller whose requests are completed in batches. */
@@ -55,12 +55,14 @@ struct paxos_owner {
 
 /*
  * A request, embedded in the caller's own structure.  The caller zeroes it, and sets @kind, the
- * fields for that kind, @origin, @timeout_ms, and either @owner or @done.  It owns the memory again
- * when that callback is called.
+ * fields for that kind, @origin, @caller_id, @timeout_ms, and either @owner or @done.  It owns the
+ * memory again when that callback is called.
  */
 struct paxos_request {
 	/* In the queue's incoming, commands or done list, or in one of its lines. */
 	struct list_head list;
+	const void *caller_id;		/* a socket or a callback, for taking turns; may be NULL */
+	struct paxos_caller caller;	/* valid in a backlog */
 	/* Hashed while the core or engine/claims.c has the request. */
 	struct hlist_node hash;
 	struct rb_node by_deadline;
@@ -95,6 +97,7 @@ struct paxos_request {
 	u64 deadline_us;
 	u32 timeout_ms;			/* counted from @queued_us */
 	u8 deadline;			/* enum paxos_deadline */
+	u8 place;			/* enum paxos_place */
 	u8 origin;			/* enum paxos_origin */
 	bool charged;			/* @value is charged to the caller's memory cgroup */
 	bool abandoned;			/* the caller has stopped waiting */
@@ -105,11 +108,11 @@ struct paxos_request {
 	void (*done)(struct paxos_request *request);	/* process context, no lock held */
 };
 
-/* Requests of one kind that wait for the core, oldest first.  Their origins take turns. */
+/* Requests of one kind that wait for the core. */
 struct paxos_line {
-	struct list_head from[PAXOS_ORIGINS];
-	u32 count;
-	u32 turn;			/* the last origin served; the one below it is next */
+	struct paxos_backlog backlog;
+	struct list_head arrived;	/* the newer requests, oldest first */
+	u32 count;			/* of both */
 };
 
 struct paxos_queue {
@@ -142,8 +145,10 @@ void paxos_queue_abandon(struct paxos_queue *queue, struct paxos_request *reques
 
 /* For the engine.  All but paxos_requests_complete() need the engine lock. */
 void paxos_queue_take(struct paxos_queue *queue);
+void paxos_queue_offer(struct paxos_queue *queue, struct paxos_request *request);
 void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request);
 void paxos_queue_refused(struct paxos_queue *queue, struct paxos_request *request);
+void paxos_queue_hold(struct paxos_queue *queue, struct paxos_line *line);
 struct paxos_request *paxos_queue_find(struct paxos_queue *queue, u64 cookie);
 struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us);
 void paxos_queue_clear_deadline(struct paxos_queue *queue, struct paxos_request *request);
@@ -152,18 +157,12 @@ void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request
 void paxos_queue_close(struct paxos_queue *queue);
 void paxos_requests_complete(struct list_head *done);
 
-/* Return the oldest request of the origin whose turn it is, or NULL if @line is empty. */
+/* Return the request to offer to the core next, or NULL if @line is empty. */
 static inline struct paxos_request *paxos_line_next(struct paxos_line *line)
 {
-	struct list_head *from;
-
-	if (!line->count)
-		return NULL;
-	do {
-		line->turn = line->turn ?: PAXOS_ORIGINS;
-		from = &line->from[--line->turn];
-	} while (list_empty(from));
-	return list_first_entry(from, struct paxos_request, list);
+	if (unlikely(!paxos_backlog_empty(&line->backlog)))
+		return paxos_backlog_next(&line->backlog);
+	return list_first_entry_or_null(&line->arrived, struct paxos_request, list);
 }
 
 /* Does the core, or engine/claims.c, have this request? */

@@ -91,6 +91,7 @@ bool paxos_claims_change(struct paxos_group *group, struct paxos_request *reques
 		finish_change(group, request, err);
 		return true;
 	}
+	paxos_queue_offer(&group->queue, request);
 	paxos_queue_given(&group->queue, request);
 	claims->cookie = request->cookie;
 	/* Pairs with paxos_claims_write(). */

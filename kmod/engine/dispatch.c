@@ -134,11 +134,13 @@ static struct paxos_event request_event(const struct paxos_request *request,
 static __always_inline bool offer(struct paxos_group *group, struct paxos_request *request,
 				  struct paxos_event *event)
 {
+	paxos_queue_offer(&group->queue, request);
+	if (!paxos_step_event(group, event)) {
+		paxos_queue_refused(&group->queue, request);
+		return false;
+	}
 	paxos_queue_given(&group->queue, request);
-	if (paxos_step_event(group, event))
-		return true;
-	paxos_queue_refused(&group->queue, request);
-	return false;
+	return true;
 }
 
 static bool step_request(struct paxos_group *group, struct paxos_request *request,
@@ -317,16 +319,9 @@ static void stamp_waiting(struct paxos_group *group)
 {
 	const struct paxos_table *table = paxos_replica_table(group->replica);
 	struct paxos_request *request;
-	u32 origin;
 
-	for (origin = 0; origin < PAXOS_ORIGINS; origin++) {
-		list_for_each_entry_reverse(request, &group->queue.proposals.from[origin], list) {
-			if (request->epoch)
-				break;
-			request->epoch = paxos_clients_stamp(table, request->client,
-							     request->sequence);
-		}
-	}
+	list_for_each_entry(request, &group->queue.proposals.arrived, list)
+		request->epoch = paxos_clients_stamp(table, request->client, request->sequence);
 }
 
 /*
@@ -348,6 +343,7 @@ static noinline void take_over_value(struct paxos_request *request)
 static void dispatch_proposals(struct paxos_group *group)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_PROPOSE };
+	bool blocked = group->blocked;
 	struct paxos_request *request;
 
 	while ((request = paxos_line_next(&group->queue.proposals))) {
@@ -362,17 +358,28 @@ static void dispatch_proposals(struct paxos_group *group)
 		event.epoch = request->epoch;
 		event.producer = request->producer;
 		event.ordered = request->ordered;
-		if (!offer(group, request, &event)) {
-			stamp_waiting(group);
-			return;
-		}
+		if (offer(group, request, &event))
+			continue;
+		/* Writing the batch would not make room in the share. */
+		if (paxos_replica_share_used(group->replica))
+			group->blocked = blocked;
+		stamp_waiting(group);
+		paxos_queue_hold(&group->queue, &group->queue.proposals);
+		return;
 	}
 }
 
 /* Is a barrier waiting that may be offered to the core? */
-bool paxos_dispatch_barrier_due(const struct paxos_group *group)
+static bool barrier_due(const struct paxos_group *group)
 {
 	return group->queue.barriers.count && group->queue.barriers_given < BARRIERS_GIVEN_MAX;
+}
+
+/* Is a proposal or a barrier waiting that the core has room for now? */
+bool paxos_dispatch_has_more(struct paxos_group *group)
+{
+	return barrier_due(group) ||
+	       (group->queue.proposals.count && !paxos_replica_share_used(group->replica));
 }
 
 static noinline void dispatch_requests(struct paxos_group *group)
@@ -380,9 +387,11 @@ static noinline void dispatch_requests(struct paxos_group *group)
 	if (group->failed)
 		paxos_dispatch_refuse(group);
 	dispatch_commands(group);
-	while (paxos_dispatch_barrier_due(group))
+	while (barrier_due(group))
 		if (!step_request(group, paxos_line_next(&group->queue.barriers), NULL))
 			break;
+	if (group->queue.barriers.count)
+		paxos_queue_hold(&group->queue, &group->queue.barriers);
 	dispatch_proposals(group);
 }
 

@@ -230,8 +230,9 @@ static bool run_replica(struct paxos_group *group)
 	group->engine.delivered_bytes = 0;
 	/* Delivering slots makes room for the bulk messages that wait. */
 	more |= paths->arrived && group->engine.announce;
-	/* Answered barriers make room for those that wait. */
-	more |= group->queue.barriers.count && !group->blocked && paxos_dispatch_barrier_due(group);
+	/* Answered requests make room for those that wait. */
+	if ((group->queue.proposals.count || group->queue.barriers.count) && !group->blocked)
+		more |= paxos_dispatch_has_more(group);
 	more |= prepare_write(group);
 	return more;
 }

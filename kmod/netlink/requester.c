@@ -594,6 +594,7 @@ static u32 attach_requests(struct genl_info *info, struct paxos_requester *reque
 		nlreq->cmd = info->genlhdr->cmd;
 		nlreq->request.owner = &requester->owner;
 		nlreq->request.origin = origin;
+		nlreq->request.caller_id = requester;
 		cost += nlreq->cost;
 	}
 	return cost;
