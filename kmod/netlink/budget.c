@@ -16,7 +16,7 @@
 /* "paxosctl bench" needs 130 MiB at its greatest depth: 4,096 values of PAXOS_VALUE_MAX bytes. */
 #define LOAD_BYTES	(160 * SZ_1M)
 #define COMMANDS_MAX	1024u
-/* The core takes 512 values of PAXOS_VALUE_MAX bytes at once, so only further ones wait. */
+/* The largest share of a node (core/consensus/share.c), so further values have to wait. */
 #define BACKLOG_BYTES	SZ_16M
 
 static bool is_load(const struct paxos_request *request)

@@ -227,7 +227,8 @@ static void reduce_queue(struct paxos_replica *r)
 	u16 link = 0;
 
 	CLEAR(r->turns);
-	/* The turn decides only between two members' queues, and so does the order of arrival. */
+	/* No budget has enough slots to use up a turn, so its weight does not matter. */
+	r->turns.turn = old.turn;
 	r->turns.members = old.members;
 	for (u32 i = 0; i < PAXOS_MEMBERS_MAX; i++) {
 		r->turns.queue[i].count = old.queue[i].count;
