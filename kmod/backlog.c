@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A backlog holds the proposals, or the barriers, that the core had no room for.  Their callers take
- * turns, so a request waits for the earlier ones of its own caller, but not for those of another.
+ * A backlog holds the proposals, or the barriers, that the core had no room for.  Their callers
+ * take turns, so a caller's oldest request waits for one turn of each other caller.
  *
  * The origins take turns first, so that a user with many sockets delays neither the kernel nor an
  * administrator.  An ordered stream with a client id is one caller, whichever sockets or callbacks

@@ -26,7 +26,7 @@ struct paxos_caller {
 struct paxos_backlog {
 	struct rb_root callers;
 	struct list_head turns[PAXOS_ORIGINS];	/* each origin's callers; the first one is next */
-	u32 origin;			/* whose turn it is; it has a caller if any origin has one */
+	u32 origin;			/* whose turn it is; it has a caller, if any has */
 	u32 weight;			/* of the requests that have left in this turn */
 };
 

@@ -16,9 +16,9 @@
  * deadline had passed.
  *
  * Most requests complete long before their deadline.  Requests therefore enter the deadline tree
- * only with their move to a backlog, or when the earliest deadline outside the tree has passed.  That
- * visits each request in a line at most once, and abandoning a request visits no other, so long
- * lines slow down neither.
+ * only with their move to a backlog, or when the earliest deadline outside the tree has passed.
+ * That visits each request in a line at most once, and abandoning a request visits no other, so
+ * long lines slow down neither.
  */
 #include <linux/ktime.h>
 

@@ -207,7 +207,7 @@ bool paxos_replica_step(struct paxos_replica *replica, const struct paxos_event 
 			struct paxos_effects *fx);
 bool paxos_replica_flush(struct paxos_replica *replica, u64 now_us, struct paxos_effects *fx);
 bool paxos_replica_idle(const struct paxos_replica *replica);
-/* If this is true, a step refuses a new value until a flush has answered an earlier one. */
+/* While this is true, a step refuses each value that it cannot answer at once. */
 bool paxos_replica_share_used(struct paxos_replica *replica);
 
 /* State that the caller needs for batch headers, datagram headers and tables. */

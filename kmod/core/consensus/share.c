@@ -42,6 +42,8 @@ bool paxos_replica_share_used(struct paxos_replica *r)
 		    PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
 	u64 bytes = p->waiting_bytes + p->unanswered_bytes;
 
-	return waiting == PAXOS_WAITING_MAX || waiting + p->unanswered >= share ||
-	       !paxos_pipeline_has_room(r, bytes * PAXOS_WINDOW / port_min(share, 2 * PAXOS_WINDOW));
+	if (waiting == PAXOS_WAITING_MAX || waiting + p->unanswered >= share)
+		return true;
+	share = port_min(share, 2 * PAXOS_WINDOW);
+	return !paxos_pipeline_has_room(r, bytes * PAXOS_WINDOW / share);
 }

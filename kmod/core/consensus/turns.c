@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Turns: the leader's queues of proposals that wait for a slot, and the order in which they get one.
+ * Turns: the leader's queues of proposals that wait for a slot, and the order of their service.
  *
  * Each member has its own FIFO queue, and the members take turns.  A proposal therefore waits for
  * the earlier ones of its own origin, but not for the backlog of another member.  The leader's own

@@ -167,7 +167,8 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!paxos_is_basic(r))
 		return;
 	/* Every waiting proposal has a slot, including those from earlier rounds. */
-	r->basic.round_full |= paxos_leads(r) && !r->turns.members && r->now_us < r->pending.retry_us;
+	r->basic.round_full |= paxos_leads(r) && !r->turns.members &&
+			       r->now_us < r->pending.retry_us;
 	if (round_is_done(r)) {
 		shrink_backoff(r);
 		r->basic.in_round = false;
