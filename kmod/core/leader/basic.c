@@ -114,17 +114,15 @@ static bool round_is_done(const struct paxos_replica *r)
 }
 
 /*
- * Has another node run a round within the backoff time, with nothing decided since this node's last
- * one?  Large promises on a thin link make a round longer than any fixed backoff.  A rival that has
- * finished phase 1 counts only while a slot is undecided, because rounds for barriers decide
- * nothing and can follow each other without end.
+ * Has another node run a round within the backoff time?  Large promises on a thin link make a round
+ * longer than any fixed backoff.  A rival that has finished phase 1 counts only while a slot is
+ * undecided, because rounds for barriers decide nothing and can follow each other without end.
  */
 static bool rival_is_active(const struct paxos_replica *r)
 {
 	u64 promised_us = r->acceptor.promise.sent_us, led_us = r->election.leader_heard_us;
 
-	return r->commit < r->phase1.first &&
-	       r->now_us < port_max(promised_us, led_us) + r->basic.backoff_us &&
+	return r->now_us < port_max(promised_us, led_us) + r->basic.backoff_us &&
 	       (promised_us > led_us || sees_gap(r));
 }
 
@@ -148,12 +146,13 @@ static bool earlier_rounds_in_transit(const struct paxos_replica *r)
 }
 
 /*
- * After repeated failures, let the earlier rounds finish.  The wait is limited, because other
- * traffic can keep the paths busy too.
+ * After repeated failures, let the earlier rounds finish.  They have done so once a slot is chosen,
+ * and the paths may then stay busy with the values of other nodes.  The wait is limited, because
+ * other traffic can keep the paths busy too.
  */
 static bool await_earlier_rounds(struct paxos_replica *r)
 {
-	if (r->basic.backoff_us < paxos_election_us(r) ||
+	if (r->basic.backoff_us < paxos_election_us(r) || r->commit >= r->phase1.first ||
 	    !(rival_is_active(r) || earlier_rounds_in_transit(r)))
 		return false;
 	if (!r->basic.drain_until_us)

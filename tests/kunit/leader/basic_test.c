@@ -399,6 +399,13 @@ static void a_trim_finds_a_slot_where_room_is_low(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 2ull);
 }
 
+/* As if several rounds had failed, with nothing chosen since. */
+static void fail_rounds(struct paxos_replica *r)
+{
+	r->basic.backoff_us = paxos_election_us(r);
+	r->phase1.first = r->commit + 1;
+}
+
 static void a_round_after_failures_waits_for_clear_paths(struct kunit *test)
 {
 	struct lab *lab = basic(test, 3, ALL(3));
@@ -406,7 +413,7 @@ static void a_round_after_failures_waits_for_clear_paths(struct kunit *test)
 
 	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
 	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
-	r->basic.backoff_us = paxos_election_us(r);
+	fail_rounds(r);
 	lab_propose(lab, A, "x", 1);
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
 	r->paths.path[B]->congestion.in_flight = 0;
@@ -459,7 +466,7 @@ static void busy_paths_do_not_prevent_a_round(struct kunit *test)
 	struct paxos_replica *r = lab->node[A].replica;
 	u32 i;
 
-	r->basic.backoff_us = paxos_election_us(r);
+	fail_rounds(r);
 	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
 	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
 	lab_propose(lab, A, "x", 1);
@@ -467,6 +474,21 @@ static void busy_paths_do_not_prevent_a_round(struct kunit *test)
 		lab_live(lab, 1000);
 	KUNIT_EXPECT_GT(test, i, 4);
 	KUNIT_EXPECT_EQ(test, chosen(lab, A), 1);
+}
+
+/* A busy rival keeps the paths busy for as long as it has values. */
+static void a_chosen_slot_ends_the_wait_for_clear_paths(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+
+	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
+	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
+	fail_rounds(r);
+	lab_propose(lab, A, "x", 1);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
+	say_learnt(lab, B, A, ballot_of(9, B), 1, "rival");
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
 }
 
 static struct kunit_case cases[] = {
@@ -480,6 +502,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_round_after_failures_does_not_preempt_a_slow_one),
 	KUNIT_CASE(rounds_that_decide_nothing_do_not_starve_a_proposer),
 	KUNIT_CASE(busy_paths_do_not_prevent_a_round),
+	KUNIT_CASE(a_chosen_slot_ends_the_wait_for_clear_paths),
 	KUNIT_CASE(five_that_duel_all_decide),
 	KUNIT_CASE(three_that_duel_decide_whatever_gets_lost),
 	KUNIT_CASE(a_gap_is_filled_by_whoever_sees_it),
