@@ -12,17 +12,18 @@
  *
  * The caller owns all state.  Its struct paxos_table changes only in paxos_table_apply().
  */
+#include "chains.h"
 #include "table.h"
 
 #define MARK_BITS	(8 * PAXOS_EVICTED_BYTES)
 
 static struct paxos_client *find_client(const struct paxos_table *t, u64 client)
 {
-	unsigned int i;
+	u32 link = *paxos_chain(t->index.client_head, client);
 
-	for (i = 0; i < t->clients; i++)
-		if (t->client[i].client == client)
-			return (struct paxos_client *)&t->client[i];
+	for (; link; link = t->index.client_next[link - 1])
+		if (t->client[link - 1].client == client)
+			return (struct paxos_client *)&t->client[link - 1];
 	return NULL;
 }
 
@@ -74,15 +75,34 @@ static u64 mark_of(u64 client)
 	return hash_client(client) >> (64 - MARK_BITS);
 }
 
+static u64 mark_at(const struct paxos_table *t, u32 i)
+{
+	__le64 mark = 0;
+
+	memcpy(&mark, t->evicted[i], PAXOS_EVICTED_BYTES);
+	return le64_to_cpu(mark);
+}
+
 static bool is_marked(const struct paxos_table *t, u64 client)
 {
-	u32 marks = port_min(t->evictions, (u64)PAXOS_EVICTED_MAX), i;
 	u64 mark = mark_of(client);
+	u32 link = *paxos_chain(t->index.mark_head, mark);
 
-	for (i = 0; i < marks; i++)
-		if (t->evicted[i] == mark)
+	for (; link; link = t->index.mark_next[link - 1])
+		if (mark_at(t, link - 1) == mark)
 			return true;
 	return false;
+}
+
+/* Add the mark of @client to the ring.  Once the ring is full, that replaces the oldest mark. */
+static void add_mark(struct paxos_table *t, u64 client)
+{
+	u32 i = t->evictions++ % PAXOS_EVICTED_MAX;
+	__le64 mark = cpu_to_le64(mark_of(client));
+
+	paxos_chain_remove(paxos_chain(t->index.mark_head, mark_at(t, i)), t->index.mark_next, i);
+	memcpy(t->evicted[i], &mark, PAXOS_EVICTED_BYTES);
+	paxos_chain_add(paxos_chain(t->index.mark_head, mark_at(t, i)), t->index.mark_next, i);
 }
 
 /*
@@ -112,8 +132,56 @@ static struct paxos_client *evict_client(struct paxos_table *t)
 	if (t->log_format < 2)
 		add_to_filter(t, oldest->client);
 	else
-		t->evicted[t->evictions++ % PAXOS_EVICTED_MAX] = mark_of(oldest->client);
+		add_mark(t, oldest->client);
+	paxos_chain_remove(paxos_chain(t->index.client_head, oldest->client), t->index.client_next,
+			   oldest - t->client);
 	return oldest;
+}
+
+static port_rare struct paxos_client *add_client(struct paxos_table *t, u64 client)
+{
+	struct paxos_client *c;
+
+	c = t->clients < PAXOS_CLIENTS_MAX ? &t->client[t->clients++] : evict_client(t);
+	*c = (struct paxos_client) { .client = client };
+	paxos_chain_add(paxos_chain(t->index.client_head, client), t->index.client_next,
+			c - t->client);
+	return c;
+}
+
+/* Fill the zeroed index of a decoded table.  In descending order, no chain has to be walked. */
+void paxos_clients_build_index(struct paxos_table *t)
+{
+	struct paxos_client_index *index = &t->index;
+	u32 i;
+
+	for (i = t->clients; i--;)
+		paxos_chain_add(paxos_chain(index->client_head, t->client[i].client),
+				index->client_next, i);
+	for (i = port_min(t->evictions, PAXOS_EVICTED_MAX); i--;)
+		paxos_chain_add(paxos_chain(index->mark_head, mark_at(t, i)), index->mark_next, i);
+}
+
+/* Like paxos_client_delivered(), for a client whose state is @c. */
+bool paxos_client_has(const struct paxos_client *c, u64 sequence, u64 *first)
+{
+	if (sequence > c->newest)
+		return false;
+	if (sequence + PAXOS_CLIENT_WINDOW <= c->newest)
+		return true;
+	*first = c->slot[sequence % PAXOS_CLIENT_WINDOW];
+	return *first != 0;
+}
+
+/* Record that @sequence of the client whose state is @c is delivered in @slot. */
+void paxos_client_record(struct paxos_client *c, u64 sequence, u64 slot)
+{
+	if (sequence > c->newest + PAXOS_CLIENT_WINDOW)
+		c->newest = sequence - PAXOS_CLIENT_WINDOW;
+	while (c->newest < sequence)
+		c->slot[++c->newest % PAXOS_CLIENT_WINDOW] = 0;
+	c->slot[sequence % PAXOS_CLIENT_WINDOW] = slot;
+	c->used = slot;
 }
 
 /*
@@ -128,12 +196,7 @@ bool paxos_client_delivered(const struct paxos_table *t, const struct paxos_prop
 
 	if (!c)
 		return was_evicted(t, id->incarnation);
-	if (id->sequence > c->newest)
-		return false;
-	if (id->sequence + PAXOS_CLIENT_WINDOW <= c->newest)
-		return true;
-	*first = c->slot[id->sequence % PAXOS_CLIENT_WINDOW];
-	return *first != 0;
+	return paxos_client_has(c, id->sequence, first);
 }
 
 /* The highest delivered sequence number of @client; 0 if the table does not hold the client. */
@@ -149,16 +212,7 @@ void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id 
 {
 	struct paxos_client *c = find_client(t, id->incarnation);
 
-	if (!c) {
-		c = t->clients < PAXOS_CLIENTS_MAX ? &t->client[t->clients++] : evict_client(t);
-		*c = (struct paxos_client) { .client = id->incarnation };
-	}
-	if (id->sequence > c->newest + PAXOS_CLIENT_WINDOW)
-		c->newest = id->sequence - PAXOS_CLIENT_WINDOW;
-	while (c->newest < id->sequence)
-		c->slot[++c->newest % PAXOS_CLIENT_WINDOW] = 0;
-	c->slot[id->sequence % PAXOS_CLIENT_WINDOW] = t->slot;
-	c->used = t->slot;
+	paxos_client_record(c ?: add_client(t, id->incarnation), id->sequence, t->slot);
 }
 
 /*

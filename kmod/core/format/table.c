@@ -295,18 +295,13 @@ static_assert(EVICTED_BYTES >= PAXOS_FILTER_BITS / 8, "with a filter, too");
 static u8 *put_evicted(u8 *at, const struct paxos_table *t)
 {
 	u32 marks = port_min(t->evictions, (u64)PAXOS_EVICTED_MAX), i;
-	__le64 mark;
 
 	for (i = 0; i < PAXOS_FILTER_BITS / 64 && t->log_format < 2; i++)
 		at = put64(at, t->filter[i]);
 	if (t->log_format < 2)
 		return at;
 	at = put64(at, t->evictions);
-	for (i = 0; i < marks; i++) {
-		mark = cpu_to_le64(t->evicted[i]);
-		at = put_bytes(at, &mark, PAXOS_EVICTED_BYTES);
-	}
-	return at;
+	return put_bytes(at, t->evicted, marks * PAXOS_EVICTED_BYTES);
 }
 
 /* The length that paxos_table_encode() returns for @t. */
@@ -403,7 +398,6 @@ static bool get_config(struct reader *r, struct paxos_config *config)
 static void get_evicted(struct reader *r, struct paxos_table *t)
 {
 	u32 marks, i;
-	__le64 mark;
 
 	for (i = 0; i < PAXOS_FILTER_BITS / 64 && t->log_format < 2; i++)
 		t->filter[i] = get64(r);
@@ -411,11 +405,7 @@ static void get_evicted(struct reader *r, struct paxos_table *t)
 		return;
 	t->evictions = get64(r);
 	marks = port_min(t->evictions, (u64)PAXOS_EVICTED_MAX);
-	for (i = 0; i < marks; i++) {
-		mark = 0;
-		get_bytes(r, &mark, PAXOS_EVICTED_BYTES);
-		t->evicted[i] = le64_to_cpu(mark);
-	}
+	get_bytes(r, t->evicted, marks * PAXOS_EVICTED_BYTES);
 }
 
 /* Decode the log format, the slot and the seed.  An unsupported format is stored as 0. */
@@ -542,5 +532,6 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 			t->client[i].slot[k] = get64(&r);
 	}
 	get_evicted(&r, t);
+	paxos_clients_build_index(t);
 	return !r.truncated && !r.rest.left && table_valid(t);
 }

@@ -26,7 +26,7 @@
 #ifndef PAXOS_EVICTED_MAX
 #define PAXOS_EVICTED_MAX	5120u
 #endif
-#define PAXOS_EVICTED_BYTES	5u	/* encoded size of an evicted client's mark */
+#define PAXOS_EVICTED_BYTES	5u	/* size of an evicted client's mark */
 #ifndef PAXOS_FILTER_BITS
 #define PAXOS_FILTER_BITS	65536u	/* size of the Bloom filter of log format 1 */
 #endif
@@ -75,6 +75,14 @@ struct paxos_client {
 	u64 slot[PAXOS_CLIENT_WINDOW];	/* delivery slot, by sequence modulo the window; 0: none */
 };
 
+/* Hash chains (chains.h) of a table's clients by id, and of its evicted clients by mark. */
+struct paxos_client_index {
+	u16 client_head[PAXOS_CLIENTS_MAX];
+	u16 client_next[PAXOS_CLIENTS_MAX];
+	u16 mark_head[PAXOS_EVICTED_MAX / 4];
+	u16 mark_next[PAXOS_EVICTED_MAX];
+};
+
 struct paxos_table {
 	u64 slot;			/* last applied slot */
 	u8 log_format;			/* log format that applies to the next slot */
@@ -90,8 +98,11 @@ struct paxos_table {
 	struct paxos_client client[PAXOS_CLIENTS_MAX];
 	/* Evicted clients.  A proposal from a client that matches is not delivered (clients.c). */
 	u64 evictions;			/* number of evictions since log format 2 took effect */
-	u64 evicted[PAXOS_EVICTED_MAX];	/* ring of marks, indexed by eviction number */
+	/* Ring of little-endian marks, indexed by eviction number. */
+	u8 evicted[PAXOS_EVICTED_MAX][PAXOS_EVICTED_BYTES];
 	u64 filter[PAXOS_FILTER_BITS / 64];	/* Bloom filter, used instead in log format 1 */
+	/* Derived from @client and @evicted, so only clients.c may change those.  Not encoded. */
+	struct paxos_client_index index;
 };
 
 /* Maximum size of an encoded table, in bytes. */
@@ -158,6 +169,9 @@ struct paxos_old_filter {
 };
 
 /* clients.c */
+bool paxos_client_has(const struct paxos_client *client, u64 sequence, u64 *first);
+void paxos_client_record(struct paxos_client *client, u64 sequence, u64 slot);
+void paxos_clients_build_index(struct paxos_table *table);
 void paxos_clients_keep_filter(const struct paxos_table *table, const struct paxos_entry *next,
 			       struct paxos_old_filter *filter);
 u64 paxos_clients_convert(const struct paxos_old_filter *filter, u64 client, u64 epoch);

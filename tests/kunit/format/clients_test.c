@@ -146,11 +146,111 @@ static void format_1_admits_no_copy_of_a_delivered_proposal(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, delivers(w, 1, 1));
 }
 
+/* ---- the index, compared with a scan ---- */
+
+/* The evicted clients by their whole ids.  No two ids of these tests have the same mark. */
+struct evicted_ids {
+	u64 id[PAXOS_EVICTED_MAX];
+	u64 count;
+};
+
+static u32 draw(u64 *random, u32 below)
+{
+	*random = *random * 6364136223846793005ull + 1442695040888963407ull;
+	return (*random >> 33) % below;
+}
+
+static const struct paxos_client *scan_clients(const struct paxos_table *t, u64 client)
+{
+	u32 i;
+
+	for (i = 0; i < t->clients; i++)
+		if (t->client[i].client == client)
+			return &t->client[i];
+	return NULL;
+}
+
+static bool scan_evicted(const struct evicted_ids *evicted, u64 client)
+{
+	u32 i, count = port_min(evicted->count, PAXOS_EVICTED_MAX);
+
+	for (i = 0; i < count; i++)
+		if (evicted->id[i] == client)
+			return true;
+	return false;
+}
+
+static u64 least_recent(const struct paxos_table *t)
+{
+	u32 i, oldest = 0;
+
+	for (i = 1; i < t->clients; i++)
+		if (t->client[i].used < t->client[oldest].used)
+			oldest = i;
+	return t->client[oldest].client;
+}
+
+/* Propose the next value of @client.  Returns false if the table disagrees with the scans. */
+static bool agrees_with_scan(struct world *w, struct evicted_ids *evicted, u64 client)
+{
+	const struct paxos_client *c = scan_clients(&w->table, client);
+	bool refused = !c && scan_evicted(evicted, client);
+	u64 newest = c ? c->newest : 0;
+
+	if (!c && !refused && w->table.clients == PAXOS_CLIENTS_MAX)
+		evicted->id[evicted->count++ % PAXOS_EVICTED_MAX] = least_recent(&w->table);
+	return paxos_client_newest(&w->table, client) == newest &&
+	       delivers(w, client, newest + 1) == !refused && !delivers(w, client, newest + 1);
+}
+
+/* Decoding builds the index at once, and must arrive at the same links. */
+static void expect_index_is_rebuilt(struct kunit *test, struct world *w)
+{
+	u32 length = paxos_table_encode(&w->table, w->bytes);
+
+	KUNIT_ASSERT_TRUE(test, paxos_table_decode(&w->other, w->bytes, length));
+	KUNIT_ASSERT_EQ(test, memcmp(&w->table.index, &w->other.index, sizeof(w->other.index)), 0);
+}
+
+static void the_index_agrees_with_a_scan(struct kunit *test)
+{
+	static struct evicted_ids evicted;
+	struct world *w = test->priv;
+	u64 random = 1, client;
+	u32 step;
+
+	lab_skip_in_guest(test);
+	evicted.count = 0;
+	raise_rules(w, 2);
+	for (step = 0; evicted.count < 2 * PAXOS_EVICTED_MAX + 100; step++) {
+		/* Some clients stay, and the others return before or after they are forgotten. */
+		client = 1 + draw(&random, draw(&random, 4) ? 3 * PAXOS_EVICTED_MAX : 100);
+		if (client % 2)
+			client <<= client % 47;
+		KUNIT_ASSERT_TRUE(test, agrees_with_scan(w, &evicted, client));
+		if (step % 500 == 0)
+			expect_index_is_rebuilt(test, w);
+	}
+	KUNIT_EXPECT_EQ(test, w->table.evictions, evicted.count);
+}
+
+static void the_index_follows_the_evictions_of_format_1(struct kunit *test)
+{
+	struct world *w = test->priv;
+
+	clients_come_and_go(test, w, 1, PAXOS_CLIENTS_MAX + 70);
+	expect_index_is_rebuilt(test, w);
+	KUNIT_EXPECT_EQ(test, paxos_client_newest(&w->table, 70), 0);
+	KUNIT_EXPECT_EQ(test, paxos_client_newest(&w->table, 71), 1);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(new_clients_are_well_though_the_filter_is_full),
 	KUNIT_CASE(who_has_gone_is_known_until_so_many_more_have),
 	KUNIT_CASE(a_table_of_version_2_survives_being_written_and_read),
 	KUNIT_CASE(format_1_admits_no_copy_of_a_delivered_proposal),
+	KUNIT_CASE(the_index_agrees_with_a_scan),
+	KUNIT_CASE(the_index_follows_the_evictions_of_format_1),
 	{}
 };
 

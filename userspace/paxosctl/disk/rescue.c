@@ -66,7 +66,6 @@ struct rescue {
 	uint64_t missing;		/* slots so far */
 	uint64_t unseen;		/* slots whose clients only the old table has */
 	uint64_t copied;		/* @clients has the table's deliveries through this slot */
-	struct paxos_table scratch;	/* lets the core judge one element of @clients */
 };
 
 enum novelty {
@@ -149,18 +148,13 @@ static enum novelty judge_client(struct rescue *rescue, uint64_t slot,
 				 const struct paxos_proposal_id *id)
 {
 	struct client *copy = find(&rescue->clients, id->incarnation);
-	struct paxos_table *scratch = &rescue->scratch;
 	u64 first;
 
 	if (!copy || !copy->state.used)
 		return NOVELTY_UNKNOWN;
-	scratch->slot = slot;
-	scratch->clients = 1;
-	scratch->client[0] = copy->state;
-	if (paxos_client_delivered(scratch, id, &first))
+	if (paxos_client_has(&copy->state, id->sequence, &first))
 		return NOVELTY_DUPLICATE;
-	paxos_client_deliver(scratch, id);
-	copy->state = scratch->client[0];
+	paxos_client_record(&copy->state, id->sequence, slot);
 	copy->rescued = true;
 	return NOVELTY_NEW;
 }
