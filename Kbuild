@@ -44,8 +44,8 @@ paxos-y += $(addprefix kmod/core/transport/, \
 paxos-y += $(addprefix kmod/core/state/, \
 	durable.o effects.o health.o peers.o slots.o timers.o watermark.o)
 paxos-y += $(addprefix kmod/core/consensus/, \
-	accept.o acceptor.o catchup.o deferred.o faulty.o feed.o forward.o learner.o noop.o \
-	order.o pending.o pipeline.o prepare.o propose.o repair.o share.o turns.o votes.o)
+	accept.o acceptor.o catchup.o clientset.o deferred.o faulty.o feed.o forward.o learner.o \
+	noop.o order.o pending.o pipeline.o prepare.o propose.o repair.o share.o turns.o votes.o)
 paxos-y += $(addprefix kmod/core/leader/, \
 	barrier.o basic.o detour.o election.o heartbeat.o latency.o role.o route.o source.o \
 	space.o succession.o survey.o transfer.o)

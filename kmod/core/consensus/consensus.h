@@ -242,6 +242,16 @@ struct paxos_outstanding {
 	struct paxos_order_link order;
 };
 
+/* The outstanding proposals with a client id, in any order (clientset.c). */
+struct paxos_clientset {
+	struct paxos_outstanding element[PAXOS_CLIENTS_OUTSTANDING];
+	u32 end;			/* the elements from this one on are free */
+	u64 used[(PAXOS_CLIENTS_OUTSTANDING + 63) / 64];	/* bitmap of the elements */
+	/* Hash chains (format/chains.h) of the elements in use, by proposal id. */
+	u16 head[PAXOS_CLIENTS_OUTSTANDING];
+	u16 next[PAXOS_CLIENTS_OUTSTANDING];
+};
+
 /* This node's own proposals, from submission until they are answered. */
 struct paxos_pending {
 	u32 waiting_head, waiting_tail;	/* free-running indices */
@@ -250,10 +260,8 @@ struct paxos_pending {
 	u64 sequence;			/* for the next proposal without a client id; from 1 */
 	/* Proposals without a client id, indexed by sequence number (rule 8). */
 	struct paxos_outstanding outstanding[PAXOS_DEDUP_WINDOW];
-	/* Proposals with a client id, in any order. */
-	struct paxos_outstanding client[PAXOS_CLIENTS_OUTSTANDING];
+	struct paxos_clientset clients;
 	struct paxos_order order;
-	u32 clients_end;		/* the elements of @client from this one on are free */
 	u32 unanswered;			/* elements in use in those two arrays */
 	u64 unanswered_bytes;		/* the total length of their values */
 	u64 delivered_us;		/* when one of them was last delivered */
@@ -422,6 +430,13 @@ void paxos_pending_retry_all(struct paxos_replica *r);
 int paxos_pending_next_hop(const struct paxos_replica *r);
 void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_pending_clear(struct paxos_replica *r);
+
+/* clientset.c */
+struct paxos_outstanding *paxos_clientset_take(struct paxos_clientset *set, u32 limit, u64 client,
+					       u64 sequence);
+struct paxos_outstanding *paxos_clientset_find(struct paxos_clientset *set,
+					       const struct paxos_proposal_id *id);
+void paxos_clientset_release(struct paxos_clientset *set, const struct paxos_outstanding *o);
 
 /* learner.c */
 void paxos_learner_advance(struct paxos_replica *r);

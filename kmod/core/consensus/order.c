@@ -33,7 +33,7 @@ void paxos_order_add(struct paxos_replica *r, struct paxos_outstanding *o)
 {
 	struct paxos_order *order = &r->pending.order;
 	struct paxos_outstanding *last = follow(r, order->last);
-	u16 link = 1 + (o->entry.id.client ? PAXOS_DEDUP_WINDOW + (o - r->pending.client) :
+	u16 link = 1 + (o->entry.id.client ? PAXOS_DEDUP_WINDOW + (o - r->pending.clients.element) :
 					     o - r->pending.outstanding);
 
 	o->order.previous = order->last;
@@ -107,7 +107,7 @@ bool paxos_order_early(struct paxos_replica *r, struct paxos_outstanding *o)
 	if (o->order.early == PROMPT_RETRIES)
 		return true;
 	r->pending.order.early += !o->order.early++;
-	for (i = 0; i < PAXOS_DEDUP_WINDOW + r->pending.clients_end; i++) {
+	for (i = 0; i < PAXOS_DEDUP_WINDOW + r->pending.clients.end; i++) {
 		other = paxos_outstanding_at(r, i);
 		if (other->entry.type && other->sent_us <= o->sent_us &&
 		    precedes(&other->entry.id, &o->entry.id))

@@ -155,10 +155,10 @@ static void release_outstanding(struct paxos_replica *r, struct paxos_outstandin
 	r->pending.unanswered_bytes -= o->entry.value.length;
 	if (o->entry.ordered)
 		paxos_order_remove(r, o);
+	if (o->entry.id.client)
+		paxos_clientset_release(&r->pending.clients, o);
 	paxos_entry_clear(&o->entry);
 	o->cookie = 0;
-	while (r->pending.clients_end && !r->pending.client[r->pending.clients_end - 1].entry.type)
-		r->pending.clients_end--;
 }
 
 /*
@@ -202,16 +202,13 @@ static u64 retry_at(const struct paxos_replica *r, const struct paxos_outstandin
  * Mode basic uses fewer elements.  Its proposers preempt each other, and each round sends all
  * undecided values again, so on a slow link more of them would only make the rounds fail.
  */
-static struct paxos_outstanding *take_free_client(struct paxos_replica *r)
+static struct paxos_outstanding *take_free_client(struct paxos_replica *r,
+						  const struct paxos_waiting *w)
 {
 	u32 limit = paxos_is_basic(r) ? port_min(BASIC_CLIENTS, PAXOS_CLIENTS_OUTSTANDING) :
 					PAXOS_CLIENTS_OUTSTANDING;
-	u32 i;
 
-	for (i = 0; i < r->pending.clients_end; i++)
-		if (!r->pending.client[i].entry.type)
-			return &r->pending.client[i];
-	return i < limit ? &r->pending.client[r->pending.clients_end++] : NULL;
+	return paxos_clientset_take(&r->pending.clients, limit, w->client, w->sequence);
 }
 
 /* The entry type of the oldest waiting proposal; 0 if none is waiting. */
@@ -256,7 +253,7 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r, struct pa
 
 	if (!w)
 		return NULL;
-	o = w->client ? take_free_client(r) :
+	o = w->client ? take_free_client(r, w) :
 			&r->pending.outstanding[r->pending.sequence % PAXOS_DEDUP_WINDOW];
 	if (!o || o->entry.type)
 		return NULL;
@@ -302,12 +299,8 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 			     u64 first, struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
-	u32 i;
 
-	for (i = 0; i < r->pending.clients_end; i++) {
-		o = &r->pending.client[i];
-		if (!o->entry.type || !paxos_id_equal(&o->entry.id, &chosen->entry.id))
-			continue;
+	while ((o = paxos_clientset_find(&r->pending.clients, &chosen->entry.id))) {
 		answer_delivered(r, fx, o->cookie, &o->entry, first);
 		if (o->cookie && first == chosen->slot)
 			fx->answer[fx->answers - 1].ballot = chosen->ballot;
@@ -461,7 +454,7 @@ static struct paxos_outstanding *scan_next(struct paxos_replica *r, struct scan 
 {
 	struct paxos_outstanding *o;
 
-	while (scan->index < PAXOS_DEDUP_WINDOW + r->pending.clients_end) {
+	while (scan->index < PAXOS_DEDUP_WINDOW + r->pending.clients.end) {
 		o = paxos_outstanding_at(r, scan->index++);
 		if (o->entry.type && !o->entry.ordered)
 			return o;
@@ -685,7 +678,7 @@ static void renew_epochs(struct paxos_replica *r)
 	u32 i;
 
 	r->pending.renewed_evictions = r->table.evictions;
-	for (o = r->pending.client; o < r->pending.client + r->pending.clients_end; o++)
+	for (i = 0, o = r->pending.clients.element; i < r->pending.clients.end; i++, o++)
 		renew_epoch(r, o->entry.id.incarnation, o->entry.id.sequence, &o->epoch);
 	for (i = r->pending.waiting_head; i != r->pending.waiting_tail; i++) {
 		w = &r->pending.waiting[i % PAXOS_WAITING_MAX];

@@ -475,7 +475,7 @@ static inline bool paxos_in_contact(const struct paxos_replica *r, unsigned int 
 static inline struct paxos_outstanding *paxos_outstanding_at(struct paxos_replica *r, u32 i)
 {
 	return i < PAXOS_DEDUP_WINDOW ? &r->pending.outstanding[i] :
-					&r->pending.client[i - PAXOS_DEDUP_WINDOW];
+					&r->pending.clients.element[i - PAXOS_DEDUP_WINDOW];
 }
 
 /* Does the link to @member work in both directions? */

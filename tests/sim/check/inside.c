@@ -20,7 +20,7 @@ const char *inside_busy(const struct node *node)
 		if (r->pending.outstanding[i].entry.type)
 			return "outstanding proposals";
 	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
-		if (r->pending.client[i].entry.type)
+		if (r->pending.clients.element[i].entry.type)
 			return "clients' proposals";
 	if (r->pending.order.first || r->pending.order.last || r->pending.order.early)
 		return "the list of ordered proposals";
