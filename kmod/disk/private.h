@@ -45,7 +45,7 @@ struct paxos_flight {
 };
 
 /* The most readers of old slots that have a stream each.  Further readers share the streams. */
-#define PAXOS_STREAMS		12u
+#define PAXOS_STREAMS		32u
 
 /* The last read of a stream, by which the same reader is recognized again. */
 struct paxos_last_read {

@@ -46,6 +46,16 @@ static void eight_readers_do_not_disturb_each_other(struct kunit *test)
 			paxos_journal_used(disks[A].journal) + 8 * 2 * PAXOS_BATCH_MAX);
 }
 
+/* README.md states this limit. */
+static void thirty_two_readers_do_not_disturb_each_other(struct kunit *test)
+{
+	struct lab *lab = with_slots(test, 10);
+
+	read_in_turn(lab, 32);
+	KUNIT_EXPECT_LE(test, disks[A].read_bytes,
+			paxos_journal_used(disks[A].journal) + 32 * 2 * PAXOS_BATCH_MAX);
+}
+
 static void only_one_stream_uses_the_reserves(struct kunit *test)
 {
 	struct lab *lab = with_slots(test, 10);
@@ -125,6 +135,7 @@ static void data_read_ahead_of_the_writer_is_not_used(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(one_reader_reads_each_byte_once),
 	KUNIT_CASE(eight_readers_do_not_disturb_each_other),
+	KUNIT_CASE(thirty_two_readers_do_not_disturb_each_other),
 	KUNIT_CASE(only_one_stream_uses_the_reserves),
 	KUNIT_CASE(a_close_follower_does_not_take_the_stream),
 	KUNIT_CASE(further_readers_share_the_streams),
