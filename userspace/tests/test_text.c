@@ -88,6 +88,8 @@ static void test_numbers(void)
 	uint16_t node = 0;
 
 	tap_ok(!strcmp(text_ballot(14 << 16 | 2, text), "14.2"), "a ballot is ROUND.NODE");
+	tap_ok(!strcmp(text_ballot(0, text), "0.0") &&
+	       !strcmp(text_ballot(10 << 16 | 109, text), "10.109"), "its zeroes are printed");
 	tap_ok(!strcmp(text_ballot(UINT64_MAX, text), "281474976710655.65535"),
 	       "the largest ballot fits");
 	tap_ok(parse_size("64M", &number) && number == 64 << 20, "sizes take M");

@@ -15,49 +15,62 @@
 
 #include "text.h"
 
-/* Length of the UTF-8 sequence at @byte, its code point in *@code; 0: not UTF-8. */
-static size_t utf8_next(const uint8_t *byte, size_t left, uint32_t *code)
-{
-	static const uint32_t least[] = { 0, 0, 0x80, 0x800, 0x10000 };
-	size_t length;
+#define ESCAPE_MAX 6	/* the length of \u001f */
+#define HEX_LOWER "0123456789abcdef"
+#define HEX_UPPER "0123456789ABCDEF"
 
-	if (byte[0] < 0x80) {
-		*code = byte[0];
+/* Appends the six bits of @byte to *@code, if it is a continuation byte. */
+static bool utf8_continue(uint8_t byte, uint32_t *code)
+{
+	*code = *code << 6 | (byte & 0x3f);
+	return (byte & 0xc0) == 0x80;
+}
+
+/* Length of the UTF-8 sequence at @byte, its code point in *@code; 0: not UTF-8. */
+static inline size_t utf8_next(const uint8_t *byte, size_t left, uint32_t *code)
+{
+	*code = byte[0];
+	if (byte[0] < 0x80)
 		return 1;
+	if (byte[0] < 0xc2 || left < 2 || !utf8_continue(byte[1], code))
+		return 0;
+	if (byte[0] < 0xe0) {
+		*code &= 0x7ff;
+		return 2;
 	}
-	if ((byte[0] & 0xe0) == 0xc0)
-		length = 2;
-	else if ((byte[0] & 0xf0) == 0xe0)
-		length = 3;
-	else if ((byte[0] & 0xf8) == 0xf0)
-		length = 4;
-	else
+	if (left < 3 || !utf8_continue(byte[2], code))
 		return 0;
-	if (length > left)
-		return 0;
-	*code = byte[0] & (0x7f >> length);
-	for (size_t i = 1; i < length; i++) {
-		if ((byte[i] & 0xc0) != 0x80)
-			return 0;
-		*code = *code << 6 | (byte[i] & 0x3f);
+	if (byte[0] < 0xf0) {
+		*code &= 0xffff;
+		return *code >= 0x800 && (*code < 0xd800 || *code > 0xdfff) ? 3 : 0;
 	}
-	if (*code < least[length] || *code > 0x10ffff || (*code >= 0xd800 && *code <= 0xdfff))
+	if (left < 4 || !utf8_continue(byte[3], code))
 		return 0;
-	return length;
+	*code &= 0x3fffff;
+	return *code >= 0x10000 && *code <= 0x10ffff ? 4 : 0;
+}
+
+static bool are_8_ascii(const uint8_t *byte)
+{
+	uint64_t word;
+
+	memcpy(&word, byte, sizeof(word));
+	return !(word & 0x8080808080808080ull);
 }
 
 bool text_is_utf8(const void *bytes, size_t length)
 {
-	const uint8_t *byte = bytes;
+	const uint8_t *byte = bytes, *end = byte + length;
 	uint32_t code;
 
-	while (length) {
-		size_t step = utf8_next(byte, length, &code);
+	while (end - byte >= 8 && are_8_ascii(byte))
+		byte += 8;
+	while (byte < end) {
+		size_t step = utf8_next(byte, end - byte, &code);
 
 		if (!step)
 			return false;
 		byte += step;
-		length -= step;
 	}
 	return true;
 }
@@ -94,18 +107,40 @@ static bool is_control(uint32_t code)
 	return code < 0x20 || (code >= 0x7f && code < 0xa0);
 }
 
-static void print_code(FILE *file, const uint8_t *byte, size_t length, uint32_t code)
+/*
+ * Text is escaped in memory, and then printed at once.  A call of stdio for each character would
+ * cost several times as much as reading the value from the log.
+ */
+static char *escape_buffer(size_t length)
 {
-	if (code == '\n')
-		fputs("\\n", file);
-	else if (code == '\r')
-		fputs("\\r", file);
-	else if (is_control(code) && code < 0x80)
-		fprintf(file, "\\x%02" PRIx32, code);
-	else if (is_control(code))
-		fprintf(file, "\\u%04" PRIx32, code);
-	else
-		fwrite(byte, 1, length, file);
+	char *buffer = malloc(ESCAPE_MAX * length + 1);
+
+	if (!buffer)
+		abort();
+	return buffer;
+}
+
+static void print_and_free(FILE *file, char *buffer, const char *end)
+{
+	fwrite(buffer, 1, end - buffer, file);
+	free(buffer);
+}
+
+/* Stores @prefix, and then @byte in two of the 16 @digits.  Returns the end. */
+static inline char *put_hex(char *out, const char *prefix, uint8_t byte, const char *digits)
+{
+	out = mempcpy(out, prefix, strlen(prefix));
+	*out++ = digits[byte >> 4];
+	*out++ = digits[byte & 15];
+	return out;
+}
+
+static inline char *put_control(char *out, uint8_t code)
+{
+	if (code == '\n' || code == '\r')
+		return mempcpy(out, code == '\n' ? "\\n" : "\\r", 2);
+	return code < 0x80 ? put_hex(out, "\\x", code, HEX_LOWER) :
+			     put_hex(out, "\\u00", code, HEX_LOWER);
 }
 
 bool text_has_control(const char *text)
@@ -126,22 +161,24 @@ bool text_has_control(const char *text)
 char *text_escape(const char *text)
 {
 	const uint8_t *byte = (const uint8_t *)text;
-	size_t left = strlen(text), step, size;
-	char *escaped;
-	FILE *file = open_memstream(&escaped, &size);
+	size_t left = strlen(text), step;
+	char *escaped = malloc(ESCAPE_MAX * left + 1), *out = escaped;
 	uint32_t code;
 
-	if (!file)
+	if (!escaped)
 		return NULL;
 	for (; left; byte += step, left -= step) {
 		step = utf8_next(byte, left, &code);
-		if (step)
-			print_code(file, byte, step, code);
+		if (!step)
+			out = put_hex(out, "\\x", *byte, HEX_LOWER);
+		else if (is_control(code))
+			out = put_control(out, code);
 		else
-			fprintf(file, "\\x%02x", *byte);
+			out = mempcpy(out, byte, step);
 		step = step ?: 1;
 	}
-	return fclose(file) ? NULL : escaped;
+	*out = '\0';
+	return escaped;
 }
 
 const char *text_shell(const char *path, char text[SHELL_TEXT_MAX])
@@ -181,8 +218,10 @@ static bool looks_special(const void *bytes, size_t length)
 
 void text_print_value(FILE *file, const void *bytes, size_t length)
 {
-	const uint8_t *byte = bytes;
-	uint32_t code;
+	/* The bytes that may begin an escape.  0xc2 begins the characters U+0080 to U+00BF. */
+	static const bool examine[256] = { [0 ... 0x1f] = 1, ['\\'] = 1, [0x7f] = 1, [0xc2] = 1 };
+	const uint8_t *byte = bytes, *end = byte + length;
+	char *buffer, *out;
 
 	if (!text_is_utf8(bytes, length)) {
 		char *base64 = text_base64(bytes, length);
@@ -191,19 +230,17 @@ void text_print_value(FILE *file, const void *bytes, size_t length)
 		free(base64);
 		return;
 	}
-	if (looks_special(bytes, length)) {
-		fprintf(file, "\\x%02x", *byte++);
-		length--;
+	buffer = escape_buffer(length);
+	out = looks_special(bytes, length) ? put_hex(buffer, "\\x", *byte++, HEX_LOWER) : buffer;
+	for (; byte < end; byte++) {
+		if (!examine[*byte] || (*byte == 0xc2 && !is_control(byte[1])))
+			*out++ = *byte;
+		else if (*byte == '\\')
+			out = mempcpy(out, "\\\\", 2);
+		else
+			out = put_control(out, *byte == 0xc2 ? *++byte : *byte);
 	}
-	while (length) {
-		size_t step = utf8_next(byte, length, &code);
-
-		if (code == '\\')
-			fputc('\\', file);
-		print_code(file, byte, step, code);
-		byte += step;
-		length -= step;
-	}
+	print_and_free(file, buffer, out);
 }
 
 void text_json_value(json_t *object, const void *bytes, size_t length)
@@ -220,10 +257,52 @@ void text_json_value(json_t *object, const void *bytes, size_t length)
 	free(base64);
 }
 
+void text_print_json_value(FILE *file, const void *bytes, size_t length)
+{
+	/* The character that follows the backslash; 0: the byte needs no escape. */
+	static const char escape[256] = {
+		[0 ... 7] = 'u', ['\b'] = 'b', ['\t'] = 't', ['\n'] = 'n', ['\v'] = 'u',
+		['\f'] = 'f', ['\r'] = 'r', [0x0e ... 0x1f] = 'u', ['"'] = '"', ['\\'] = '\\',
+	};
+	const uint8_t *byte = bytes, *end = byte + length;
+	char *buffer, *out;
+
+	if (!text_is_utf8(bytes, length)) {
+		char *base64 = text_base64(bytes, length);
+
+		fprintf(file, "\"value\":\"%s\",\"encoding\":\"base64\"", base64);
+		free(base64);
+		return;
+	}
+	buffer = escape_buffer(length);
+	for (out = buffer; byte < end; byte++) {
+		if (!escape[*byte])
+			*out++ = *byte;
+		else if (escape[*byte] == 'u')
+			out = put_hex(out, "\\u00", *byte, HEX_UPPER);
+		else
+			out = mempcpy(out, (char []){ '\\', escape[*byte] }, 2);
+	}
+	*out++ = '"';
+	fputs("\"value\":\"", file);
+	print_and_free(file, buffer, out);
+}
+
+static char *put_decimal(char *out, uint64_t number)
+{
+	if (number >= 10)
+		out = put_decimal(out, number / 10);
+	*out = '0' + number % 10;
+	return out + 1;
+}
+
+/* learn prints a ballot for each slot, so this avoids snprintf(). */
 const char *text_ballot(uint64_t ballot, char text[BALLOT_TEXT_MAX])
 {
-	snprintf(text, BALLOT_TEXT_MAX, "%" PRIu64 ".%u", ballot >> 16,
-		 (unsigned int)(ballot & 0xffff));
+	char *out = put_decimal(text, ballot >> 16);
+
+	*out++ = '.';
+	*put_decimal(out, ballot & 0xffff) = '\0';
 	return text;
 }
 

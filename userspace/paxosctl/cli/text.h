@@ -25,6 +25,8 @@ const char *text_shell(const char *path, char text[SHELL_TEXT_MAX]);
 void text_print_value(FILE *file, const void *bytes, size_t length);
 /* Adds "value", and "encoding" where it is not UTF-8 text. */
 void text_json_value(json_t *object, const void *bytes, size_t length);
+/* Prints the same members, exactly as jansson does in its compact format. */
+void text_print_json_value(FILE *file, const void *bytes, size_t length);
 
 /* "ROUND.NODE", as ballots are written everywhere. */
 #define BALLOT_TEXT_MAX 24
