@@ -158,6 +158,34 @@ static bool random_values_print_like(print_fn reference)
 	return true;
 }
 
+static bool json_ends_with(uint8_t type, uint16_t origin, uint64_t ballot, const char *end)
+{
+	struct ipc_entry entry = {
+		.slot = 3, .type = type, .origin = origin, .ballot = ballot,
+		.value = "v", .length = 1,
+	};
+	size_t size;
+	char *printed = capture(printer_add, &(struct printer) { 0 }, &entry, &size);
+	bool same = size > strlen(end) && !strcmp(printed + size - strlen(end), end);
+
+	free(printed);
+	return same;
+}
+
+static void test_lost_slots(void)
+{
+	const uint16_t origin = PAXOS_LOST_ORIGIN;
+	const uint64_t ballot = PAXOS_LOST_BALLOT;
+
+	tap_ok(json_ends_with(PAXOS_ENTRY_NOOP, origin, ballot, "\"noop\",\"lost\":true}\n"),
+	       "JSON marks a slot that a salvage lost");
+	tap_ok(json_ends_with(PAXOS_ENTRY_NOOP, 1, ballot, "\"noop\"}\n") &&
+	       json_ends_with(PAXOS_ENTRY_NOOP, origin, 1 << 16 | origin, "\"noop\"}\n") &&
+	       json_ends_with(PAXOS_ENTRY_CONFIG, origin, ballot, "\"config\"}\n") &&
+	       json_ends_with(PAXOS_ENTRY_VALUE, origin, ballot, "\"v\"}\n"),
+	       "other slots have no such field");
+}
+
 int main(void)
 {
 	if (!setlocale(LC_CTYPE, "C.UTF-8")) {
@@ -171,6 +199,7 @@ int main(void)
 	settings = (struct settings) { .json = true };
 	tap_ok(short_values_print_like(print_by_jansson), "JSON: all values of one and two bytes");
 	tap_ok(random_values_print_like(print_by_jansson), "JSON: random values");
+	test_lost_slots();
 	settings.pretty = true;
 	tap_ok(prints_like(print_by_jansson, "hello", 5), "JSON: --pretty still indents a value");
 	return tap_done();

@@ -116,7 +116,8 @@ STATUS = {
 JUDGED = {"group": "kv", "healthy": bool, "state": str, "reason": (str, None), **HEALTH}
 PROPOSED = {"slot": int, "ballot": BALLOT, "latency_us": int}
 PROPOSED_LINE = {**PROPOSED, "line": int}
-ENTRY = ({"slot": int, "log_id": UUID, "ballot": BALLOT, "origin": int, "type": ("noop", "config")},
+ENTRY = ({"slot": int, "log_id": UUID, "ballot": BALLOT, "origin": int, "type": ("noop", "config"),
+          "lost?": True},
          {"slot": int, "log_id": UUID, "ballot": BALLOT, "origin": int, "type": "value", "value": str,
           "encoding?": "base64"})
 TRIMMED = {"group": "kv", "trimmed": int, "first": int}

@@ -49,6 +49,7 @@ gains_member() { # numbers
 
 marks_one_slot() { # host
 	[ "$(px "$1" -j learn kv | grep -c '"ballot":"1.1","origin":65535,"type":"noop"')" = 1 ] &&
+		[ "$(px "$1" -j learn kv | grep '"lost":true' | cut -d , -f 1)" = '{"slot":3' ] &&
 		refuses 0 "(lost in a salvage)" px "$1" learn kv
 }
 

@@ -36,6 +36,8 @@ static void print_json_entry(const struct printer *printer, const struct ipc_ent
 
 	if (entry->type == PAXOS_ENTRY_VALUE)
 		text_json_value(json, entry->value, entry->length);
+	if (is_lost(entry))
+		json_object_set_new(json, "lost", json_true());
 	if (decoded)
 		decode_json(json, *decoded);
 	print_json(json);
