@@ -216,6 +216,20 @@ void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id 
 }
 
 /*
+ * The usual case, with one lookup: a proposal that directly follows its client's newest one is
+ * neither early nor a duplicate.  Records its delivery, or returns false for any other proposal.
+ */
+bool paxos_client_deliver_next(struct paxos_table *t, const struct paxos_proposal_id *id)
+{
+	struct paxos_client *c = find_client(t, id->incarnation);
+
+	if (!c || id->sequence != c->newest + 1)
+		return false;
+	paxos_client_record(c, id->sequence, t->slot);
+	return true;
+}
+
+/*
  * ---- delayed proposals ----
  *
  * A copy of a proposal can wait indefinitely: on a partitioned node, in the network, or in the

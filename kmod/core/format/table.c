@@ -235,6 +235,11 @@ u8 paxos_table_apply(struct paxos_table *t, const struct paxos_entry *entry, u64
 			set_seed(t, &entry->id);
 		return PAXOS_ENTRY_NOOP;
 	}
+	if (entry->id.client && entry->type == PAXOS_ENTRY_VALUE &&
+	    paxos_client_deliver_next(t, &entry->id)) {
+		*first = t->slot;
+		return PAXOS_ENTRY_VALUE;
+	}
 	if (entry->type == PAXOS_ENTRY_NOOP || paxos_table_is_early(t, entry) ||
 	    !deliver_proposal(t, &entry->id, first))
 		return PAXOS_ENTRY_NOOP;

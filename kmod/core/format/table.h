@@ -177,6 +177,7 @@ void paxos_clients_keep_filter(const struct paxos_table *table, const struct pax
 u64 paxos_clients_convert(const struct paxos_old_filter *filter, u64 client, u64 epoch);
 void paxos_clients_clear_filter(struct paxos_table *table);
 void paxos_client_deliver(struct paxos_table *table, const struct paxos_proposal_id *id);
+bool paxos_client_deliver_next(struct paxos_table *table, const struct paxos_proposal_id *id);
 bool paxos_client_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			    u64 *first);
 u64 paxos_client_newest(const struct paxos_table *table, u64 client);
