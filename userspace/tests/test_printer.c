@@ -140,7 +140,9 @@ static bool long_sequences_print_like(print_fn reference)
 	static const uint8_t limits[] = { 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0 };
 
 	for (unsigned int i = 0; i < 32 * 8 * 8 * 8; i++) {
-		uint8_t value[] = { 0xe0 + i / 512, limits[i / 64 % 8], limits[i / 8 % 8], limits[i % 8] };
+		uint8_t value[] = {
+			0xe0 + i / 512, limits[i / 64 % 8], limits[i / 8 % 8], limits[i % 8],
+		};
 
 		if (!prints_like(reference, value, 4) || !prints_like(reference, value, 3))
 			return false;

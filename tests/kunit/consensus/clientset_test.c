@@ -41,8 +41,9 @@ static u32 scan_end(const struct paxos_clientset *set)
 static void take(struct kunit *test, struct paxos_clientset *set, u32 limit,
 		 const struct paxos_proposal_id *id)
 {
-	struct paxos_outstanding *o = paxos_clientset_take(set, limit, id->incarnation, id->sequence);
+	struct paxos_outstanding *o;
 
+	o = paxos_clientset_take(set, limit, id->incarnation, id->sequence);
 	KUNIT_ASSERT_TRUE(test, o == scan_free(set, limit));
 	if (o)
 		o->entry = (struct paxos_entry) { .type = PAXOS_ENTRY_VALUE, .id = *id };

@@ -4,6 +4,7 @@
  * what version 1 does, and what both do.
  */
 #include "../fixture.h"
+#include "../../../kmod/core/format/chains.h"
 
 struct world {
 	struct paxos_table table, other;
@@ -244,6 +245,32 @@ static void the_index_follows_the_evictions_of_format_1(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_client_newest(&w->table, 71), 1);
 }
 
+static void removing_an_absent_element_keeps_the_chain(struct kunit *test)
+{
+	u16 head = 0, next[2] = {};
+
+	paxos_chain_add(&head, next, 1);
+	paxos_chain_remove(&head, next, 0);
+	KUNIT_EXPECT_EQ(test, head, 2);
+}
+
+static void an_ordered_value_must_not_skip_a_sequence(struct kunit *test)
+{
+	struct paxos_entry entry = {
+		.type = PAXOS_ENTRY_VALUE,
+		.ordered = true,
+		.id = { .client = true, .origin = 1, .incarnation = 7, .sequence = 3 },
+	};
+	struct world *w = test->priv;
+	u64 first;
+
+	KUNIT_ASSERT_TRUE(test, delivers(w, 7, 1));
+	KUNIT_EXPECT_EQ(test, paxos_table_apply(&w->table, &entry, &first), PAXOS_ENTRY_NOOP);
+	KUNIT_ASSERT_TRUE(test, delivers(w, 7, 2));
+	KUNIT_EXPECT_EQ(test, paxos_table_apply(&w->table, &entry, &first), PAXOS_ENTRY_VALUE);
+	KUNIT_EXPECT_EQ(test, first, w->table.slot);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(new_clients_are_well_though_the_filter_is_full),
 	KUNIT_CASE(who_has_gone_is_known_until_so_many_more_have),
@@ -251,6 +278,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(format_1_admits_no_copy_of_a_delivered_proposal),
 	KUNIT_CASE(the_index_agrees_with_a_scan),
 	KUNIT_CASE(the_index_follows_the_evictions_of_format_1),
+	KUNIT_CASE(removing_an_absent_element_keeps_the_chain),
+	KUNIT_CASE(an_ordered_value_must_not_skip_a_sequence),
 	{}
 };
 

@@ -11,7 +11,8 @@ cost_lines=2000
 lines_with() {
 	local fill=$1 LC_ALL=C
 	while ((${#fill} < 192)); do fill+=$1; done
-	seq 10000001 $((10000000 + cost_lines)) | fill=$fill awk '{ print $0 ENVIRON["fill"] }' >/tmp/lines
+	seq 10000001 $((10000000 + cost_lines)) |
+		fill=$fill awk '{ print $0 ENVIRON["fill"] }' >/tmp/lines
 }
 
 # The least duration of three runs, in microseconds.  The others may include background work.
