@@ -195,11 +195,11 @@ int main(void)
 		return 1;
 	}
 	settings = (struct settings) { .brief = true };
-	tap_ok(short_values_print_like(print_by_character), "text: all values of one and two bytes");
+	tap_ok(short_values_print_like(print_by_character), "text: all values of 1 and 2 bytes");
 	tap_ok(long_sequences_print_like(print_by_character), "text: the limits of UTF-8");
 	tap_ok(random_values_print_like(print_by_character), "text: random values");
 	settings = (struct settings) { .json = true };
-	tap_ok(short_values_print_like(print_by_jansson), "JSON: all values of one and two bytes");
+	tap_ok(short_values_print_like(print_by_jansson), "JSON: all values of 1 and 2 bytes");
 	tap_ok(random_values_print_like(print_by_jansson), "JSON: random values");
 	test_lost_slots();
 	settings.pretty = true;

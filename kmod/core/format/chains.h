@@ -15,7 +15,7 @@
 #define PAXOS_GOLDEN_RATIO	0x9e3779b97f4a7c15ull
 
 /* The head of the chain for @key in the array @heads.  Consecutive keys are spread evenly. */
-#define paxos_chain(heads, key)	(&(heads)[paxos_chain_number(key, ARRAY_SIZE(heads))])
+#define paxos_chain(heads, key)	(&(heads)[paxos_chain_number(key, sizeof(heads) / sizeof(u16))])
 
 static inline u32 paxos_chain_number(u64 key, u32 chains)
 {

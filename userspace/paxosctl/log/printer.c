@@ -49,7 +49,8 @@ static void print_json_value(const struct printer *printer, const struct ipc_ent
 	const char *quote = printer->log_id[0] ? "\"" : "";
 	char ballot[BALLOT_TEXT_MAX];
 
-	printf("{\"slot\":%" PRIu64 ",\"log_id\":%s%s%s,\"ballot\":\"%s\",\"origin\":%u,\"type\":\"value\",",
+	printf("{\"slot\":%" PRIu64 ",\"log_id\":%s%s%s,"
+	       "\"ballot\":\"%s\",\"origin\":%u,\"type\":\"value\",",
 	       entry->slot, quote, *quote ? printer->log_id : "null", quote,
 	       text_ballot(entry->ballot, ballot), entry->origin);
 	text_print_json_value(stdout, entry->value, entry->length);
@@ -98,7 +99,8 @@ void printer_add(struct printer *printer, const struct ipc_entry *entry)
 			fwrite(entry->value, 1, entry->length, stdout);
 			putchar(printer->null ? '\0' : '\n');
 		}
-	} else if (settings.json && !settings.pretty && !known && entry->type == PAXOS_ENTRY_VALUE) {
+	} else if (settings.json && !settings.pretty && !known &&
+		   entry->type == PAXOS_ENTRY_VALUE) {
 		print_json_value(printer, entry);
 	} else if (settings.json) {
 		print_json_entry(printer, entry, known ? &decoded : NULL);
