@@ -131,6 +131,7 @@ variants:
 	./sim-san --seeds 1541..1555
 	./sim --seeds 1..36 --with pairs
 	./sim --seeds 1..40 --with streams
+	./sim --seeds 1..12 --with overload
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
 	./sim-salvage --seeds 1..10 --without harm,twin,slowness
@@ -147,6 +148,7 @@ lab:
 	./sim --seeds 41..$(if $(LONG),2000,200) --with streams
 	./sim --seeds 1..36 --with streams,pairs
 	./sim --seeds 1..20 --with streams,small-ring,upgrade
+	./sim --seeds 13..$(if $(LONG),400,60) --with overload
 	./sim --seeds 2..4 --with bulk
 	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks
 	./sim-salvage --seeds 11..60 --without harm,twin,slowness

@@ -53,13 +53,18 @@ static void join(struct node *node)
 	recover_change(node->sim, PAXOS_MEMBER_ADD, node->id, 0);
 }
 
+void incident_add_learner(struct sim *sim)
+{
+	join(new_node(sim));
+}
+
 /* Leave the group with @size voters and no learners.  The oldest members stay. */
 static void resize(struct sim *sim, u32 size)
 {
 	u32 kept = 0, i;
 
 	while (port_popcount(history_newest(sim)->members) < size)
-		join(new_node(sim));
+		incident_add_learner(sim);
 	for_each_node(i, history_newest(sim)->members)
 		recover_change(sim, kept++ < size ? PAXOS_MEMBER_PROMOTE : PAXOS_MEMBER_REMOVE,
 			       i + 1, 0);

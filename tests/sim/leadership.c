@@ -21,6 +21,14 @@ static void set_priority(struct node *node, u8 priority)
 		paxos_replica_set_priority(node->replica, priority);
 }
 
+void leadership_clear_priorities(struct sim *sim)
+{
+	u32 i;
+
+	for (i = 0; i < sim->nodes; i++)
+		set_priority(sim->node[i], 0);
+}
+
 static void toggle_slow_disk(struct node *node)
 {
 	node->slow_us = node->slow_us ? 0 : sim_between(node->sim, 10000, 100000);
@@ -140,8 +148,7 @@ void leadership_settle(struct sim *sim)
 	}
 	/* Leadership rightly stays away from a voter with bad links, whatever its priority. */
 	if (links_flap(&sim->config) || has_faulty_link(&sim->config))
-		for (i = 0; i < sim->nodes; i++)
-			set_priority(sim->node[i], 0);
+		leadership_clear_priorities(sim);
 	else if (sim->config.priorities)
 		set_priority(sim->node[sim_one_of(sim, voters)], PRIORITIES);
 	until_us = sim->now_us + SETTLE_TIMES * hung_us;

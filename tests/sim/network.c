@@ -82,6 +82,8 @@ static u64 cross_link(struct sim *sim, const struct packet *packet)
 
 	if (!config->link_rate || !(config->thin_nodes & (1u << packet->from | 1u << packet->to)))
 		return sim->now_us;
+	if (sim->network.priority && paxos_message_has_priority(packet->head.type))
+		return sim->now_us;
 	/* Older modules have no congestion control, so liveness is not promised for them. */
 	if (sim->network.healed &&
 	    port_min(packet->format, sim->node[packet->to]->format) < FORMAT_ACKS)

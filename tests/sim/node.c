@@ -388,8 +388,11 @@ static bool offer_value(struct node *node, u64 number)
 		.producer = value->producer,
 		.ordered = node->sim->model.call[number - 1].ordered,
 	};
-	bool taken = node_step(node, &event);
+	bool blocked = node->blocked, taken = node_step(node, &event);
 
+	/* Writing the batch would not make room in the share. */
+	if (!taken && paxos_replica_share_used(node->replica))
+		node->blocked = blocked;
 	paxos_buf_put(buf);
 	return taken;
 }
@@ -468,11 +471,29 @@ static void take_waiting(struct node *node, struct waiting *waiting)
 		waiting->tail = kept;
 }
 
+/* Callers take turns in kmod/backlog.c, so a backlog does not pass the other waiting values. */
+static void take_backlog(struct node *node)
+{
+	u64 number;
+
+	while (node->state == NODE_UP && node->values.head == node->values.tail &&
+	       (number = overload_next(node)) && offer_value(node, number))
+		overload_taken(node);
+}
+
+/* Have answered proposals made room for a value that waits? */
+static bool has_more_values(struct node *node)
+{
+	return (node->values.head != node->values.tail || overload_next(node)) &&
+	       !paxos_replica_share_used(node->replica);
+}
+
 /* No command waits for values: it may be what makes room for them. */
 static void take_calls(struct node *node)
 {
 	take_waiting(node, &node->commands);
 	take_waiting(node, &node->values);
+	take_backlog(node);
 }
 
 /* What a read found to be lost is fetched from peers. */
@@ -596,7 +617,7 @@ void node_run(struct node *node)
 	next_us = world_us(node, next_us);
 	if (node->blocked)
 		next_us = node->sim->now_us + BLOCKED_US;
-	else if (node->inbox_head != node->inbox_tail)
+	else if (node->inbox_head != node->inbox_tail || has_more_values(node))
 		next_us = node->sim->now_us + 1;
 	node_run_at(node, port_max(next_us, node->sim->now_us + 1));
 }

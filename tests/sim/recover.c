@@ -145,6 +145,12 @@ u64 recover_election_us(const struct sim *sim)
 	return 1000ull * sim->config.election_ms * sim->config.uneven;
 }
 
+/* How long the survey remembers the quality of a link. */
+u64 recover_survey_us(const struct sim *sim)
+{
+	return PAXOS_SURVEY_ROUNDS * port_max(recover_election_us(sim) / 4, (u64)SURVEY_PAUSE_US);
+}
+
 /* The time that a thin link needs to carry the largest journal, and the clients' backlog. */
 static u64 transfer_us(const struct sim *sim)
 {
@@ -302,8 +308,7 @@ static void stay_calm(struct sim *sim)
 		settled_us += sim->config.late_us;
 	/* A link counts as lossy until the survey's history has passed, and may move the leader. */
 	if (sim->config.drop_ppm >= LOSSY_PPM)
-		settled_us += PAXOS_SURVEY_ROUNDS *
-			      port_max(recover_election_us(sim) / 4, (u64)SURVEY_PAUSE_US);
+		settled_us += recover_survey_us(sim);
 	recover_run(sim, sim->now_us + settled_us, NULL);
 	leadership_settle(sim);
 	trace(sim, "nothing happens from now on");
@@ -340,4 +345,5 @@ void recover(struct sim *sim)
 	check_if(sim, sim->model.rules < PAXOS_LOG_FORMAT, upgrade_finish);
 	check_if(sim, config->slowness, rate_check);
 	check_if(sim, config->incident, incident_run);
+	check_if(sim, config->overload, overload_check);
 }

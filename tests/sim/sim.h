@@ -20,6 +20,7 @@
  *	faults.c	crashes, pauses, partitions; and their end
  *	recover.c	what must come of it then, and how soon
  *	degraded.c	progress despite a hung disk or a broken link
+ *	overload.c	progress of every member while some have a backlog
  *	health.c	the status that nodes report after the faults
  *	leadership.c	priorities, slow disks and planned stops
  *	incidents.c	scripted operational incidents
@@ -167,6 +168,7 @@ struct config {
 	bool hung_load;			/* a node whose disk hangs gets requests */
 	bool broken_link;		/* a link to the leader fails after the recovery */
 	u8 slowness;			/* enum slowness: a lasting fault, for rate.c */
+	bool overload;			/* some members are saturated at the end of the run */
 	bool size_limits;		/* a failed link still carries small datagrams */
 	bool upgrade;			/* some founders begin with an older module */
 	bool priorities;		/* nodes have them, and they change */
@@ -214,6 +216,7 @@ extern struct limits limits;
 	F(PAUSE,	"pauses")			\
 	F(FOR_GOOD,	"permanent failures")		\
 	F(SLOWNESS,	"rate checks")			\
+	F(OVERLOAD,	"overloads")			\
 	F(SPLIT,	"partitions")			\
 	F(CUT,		"cuts of one link")		\
 	F(DROPPED,	"datagrams lost")		\
@@ -374,6 +377,7 @@ struct network {
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
 	bool narrow[NODES_MAX][NODES_MAX];	/* the same, for large datagrams only */
 	bool healed;
+	bool priority;			/* control messages pass the queue of a thin link */
 	u8 held_type;			/* datagrams of this type arrive after @held_until_us */
 	u64 held_until_us;
 	struct packet *old[OLD_MAX];
@@ -743,6 +747,7 @@ struct value {
 	struct stream *stream;		/* NULL: it belongs to none */
 	struct paxos_producer *producer;	/* of a stream without a client */
 	u64 after;			/* the stream's previous value; 0: none */
+	bool overload;			/* it belongs to overload.c */
 	u64 slot;			/* delivered there; 0: nowhere */
 };
 
@@ -921,6 +926,7 @@ u64 shape_distance_us(const struct sim *sim, u32 from, u32 to);
 void leadership_begin(struct sim *sim);
 void leadership_next(struct sim *sim);
 void leadership_await_stop(struct node *node);
+void leadership_clear_priorities(struct sim *sim);
 void leadership_settle(struct sim *sim);
 
 void workload_begin(struct sim *sim);
@@ -946,6 +952,7 @@ struct sim {
 	struct model model;
 	struct client *client;
 	struct stream *stream;
+	struct overload *overload;	/* NULL until that check begins */
 	u32 nodes;			/* so far */
 	struct node *node[NODES_MAX];
 	struct paxos_effects fx;	/* shared: it is empty between calls */
@@ -997,6 +1004,7 @@ void sim_fail(struct sim *sim, const char *format, ...);
 void recover(struct sim *sim);
 u32 recover_members(struct sim *sim);
 u64 recover_election_us(const struct sim *sim);
+u64 recover_survey_us(const struct sim *sim);
 u64 recover_patience_us(const struct sim *sim);
 bool recover_run(struct sim *sim, u64 until_us, bool (*done)(struct sim *sim));
 void recover_expect(struct sim *sim, const char *when);
@@ -1011,6 +1019,14 @@ void rate_configure(struct config *config);
 void rate_check(struct sim *sim);
 void health_check(struct sim *sim);
 void incident_run(struct sim *sim);
+void incident_add_learner(struct sim *sim);
+
+/* ---- overload.c ---- */
+
+void overload_check(struct sim *sim);
+u64 overload_next(struct node *node);
+void overload_taken(struct node *node);
+void overload_answered(struct sim *sim, u64 number);
 
 /* ---- upgrade.c ---- */
 

@@ -320,7 +320,9 @@ void model_end_call(struct sim *sim, u64 number, u8 state)
 	if (state == CALL_NEVER && !--value->calls && value->slot)
 		sim_fail(sim, "rule 11: value %llu is withdrawn, and was delivered",
 			 (ull)call->value);
-	if (value->stream)
+	if (value->overload)
+		overload_answered(sim, number);
+	else if (value->stream)
 		streams_answered(sim, number);
 	else if (value->client)
 		clients_answered(sim, number);
