@@ -170,6 +170,14 @@ static bool may_admit(struct paxos_replica *r, const struct paxos_entry *entry, 
 	return paxos_clients_admit(&r->table, &entry->id, epoch);
 }
 
+/* The retry of an ordered entry is queued even if the entry is chosen (forward.c). */
+static bool is_needless_retry(const struct paxos_replica *r, const struct paxos_entry *entry)
+{
+	u64 first;
+
+	return entry->ordered && paxos_table_delivered(&r->table, &entry->id, &first);
+}
+
 /* Propose or drop @queued, the oldest proposal of @member.  Returns false if there is no room. */
 static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_accepts *a, unsigned int member,
@@ -179,7 +187,7 @@ static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx,
 
 	/* A proposal that may not have a slot is dropped, and its origin retries it. */
 	if (!lacks_space(r, fx, entry->type) && may_admit(r, entry, queued->epoch) &&
-	    !propose_entry(r, fx, a, entry))
+	    !is_needless_retry(r, entry) && !propose_entry(r, fx, a, entry))
 		return false;
 	paxos_turns_charge(r, entry->value.length);
 	paxos_turns_remove(r, member);

@@ -69,6 +69,22 @@ static void an_ordered_value_waits_for_a_plain_one_of_its_node(struct kunit *tes
 	expect_values(lab, "ba1");
 }
 
+/* The retry was queued between the votes for the first copy and its delivery. */
+static void a_queued_retry_of_a_delivered_value_gets_no_slot(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	struct paxos_replica *r = lab->node[A].replica;
+	u64 slot = r->proposer.next_slot;
+
+	propose(lab, NULL, 1);
+	lab_settle(lab);
+	KUNIT_ASSERT_EQ(test, r->delivered, slot);
+	KUNIT_ASSERT_TRUE(test, paxos_turns_add(r, &paxos_slot_at(r, slot)->entry, 0));
+	lab_tick(lab, A, 0);
+	KUNIT_EXPECT_EQ(test, r->turns.count, 0);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, slot + 1);
+}
+
 static void a_value_after_an_unsent_one_is_refused(struct kunit *test)
 {
 	struct paxos_producer producer = {};
@@ -131,6 +147,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(early_values_are_retried_at_once),
 	KUNIT_CASE(early_values_of_a_client_are_retried_at_once),
 	KUNIT_CASE(an_ordered_value_waits_for_a_plain_one_of_its_node),
+	KUNIT_CASE(a_queued_retry_of_a_delivered_value_gets_no_slot),
 	KUNIT_CASE(a_value_after_an_unsent_one_is_refused),
 	KUNIT_CASE(a_client_without_its_predecessor_is_not_retried),
 	KUNIT_CASE(an_old_value_is_known_to_be_delivered),
