@@ -57,7 +57,8 @@ struct paxos_proposal {
  * @ctx: as given to paxos_propose_async() or paxos_barrier_async()
  * @err: the outcome of this attempt; another one with the same client and sequence may still be
  *	chosen.  Chosen: 0, and -EALREADY (an ordered value was delivered earlier).  Never chosen:
- *	-EHOSTUNREACH (withdrawn; never with a client), -ENOSPC (the journal is full),
+ *	-EHOSTUNREACH (withdrawn, because there is no quorum or this node is busy; never with
+ *	a client), -ENOSPC (the journal is full),
  *	-EOPNOTSUPP (order needs log format 5) and -ECANCELED (only in netlink's streams).
  *	Unknown: -ETIMEDOUT, -ESHUTDOWN, -EIO (suspended), -EINTR (paxos_cancel()), -ESTALE (the
  *	sequence is too old, or the client was evicted), -ENOLINK (the value before an ordered one

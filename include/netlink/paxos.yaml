@@ -1104,8 +1104,9 @@ attribute-sets:
           0 or a positive errno. For a proposal, it describes this attempt;
           another one with the same CLIENT and SEQUENCE may still be chosen.
           Chosen: 0, and EALREADY (an ORDERED value was delivered earlier).
-          Never chosen: EHOSTUNREACH (withdrawn; never with CLIENT), ENOSPC (the
-          journal is full), ECANCELED (the previous value of STREAM was not
+          Never chosen: EHOSTUNREACH (withdrawn, because there is no quorum or
+          this node is busy; never with CLIENT), ENOSPC (the journal is full),
+          ECANCELED (the previous value of STREAM was not
           sent) and EOPNOTSUPP (order needs log format 5). Unknown: ETIMEDOUT,
           ESHUTDOWN (the group was stopped), EIO (this node is suspended),
           ESTALE (SEQUENCE is too old, or CLIENT was evicted), ENOLINK (the
@@ -2096,8 +2097,9 @@ attribute-sets:
         name: withdrawn
         type: u64
         doc: >-
-          Local proposals withdrawn because there was no quorum (EHOSTUNREACH),
-          or because they could not be ordered (ECANCELED, EOPNOTSUPP)
+          Local proposals withdrawn because there was no quorum or the node was
+          busy (EHOSTUNREACH), or because they could not be ordered (ECANCELED,
+          EOPNOTSUPP)
       -
         name: full
         type: u64
@@ -2543,8 +2545,8 @@ operations:
         EBUSY: another change is in progress.
         ESTALE: another change was chosen first.
         ETIMEDOUT: the outcome is unknown.
-        EHOSTUNREACH: NODE does not respond, or there is no quorum; nothing was
-        changed.
+        EHOSTUNREACH: NODE does not respond, there is no quorum, or this node is
+        busy; nothing was changed.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:

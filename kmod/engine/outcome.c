@@ -15,6 +15,18 @@
 #include "../trace.h"
 #include "outcome.h"
 
+/* Why a request could not reach a majority in time.  These continue enum paxos_why. */
+enum delay {
+	DELAY_UNKNOWN = 0x80,
+	DELAY_NO_QUORUM,
+	DELAY_INACTIVE,
+	DELAY_NO_LEADER,
+	DELAY_BUSY,
+};
+
+/* A log that has not advanced for this many election timeouts is stalled, and not busy. */
+#define BUSY_ELECTIONS	3u
+
 /* The error code for a command that was refused for the reason @why (enum paxos_why). */
 static int why_error(enum paxos_kind kind, u8 why)
 {
@@ -92,6 +104,23 @@ static int outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 wh
 	return failed ? -EIO : -ETIMEDOUT;
 }
 
+static noinline enum delay find_delay(const struct paxos_group *group,
+				      const struct paxos_request *request, u64 now_us)
+{
+	const struct paxos_view *view = &group->published.view;
+	u32 proposals = group->queue.proposals.count + group->queue.proposals_given;
+	bool backlog = view->open || proposals > (request->kind == PAXOS_KIND_PROPOSE);
+	u64 busy_us = (u64)BUSY_ELECTIONS * group->election_ms * USEC_PER_MSEC;
+
+	if (view->state == PAXOS_STATE_NO_QUORUM)
+		return DELAY_NO_QUORUM;
+	if (view->state != PAXOS_STATE_OK || group->failed)
+		return DELAY_INACTIVE;
+	if (!view->leader && group->mode != PAXOS_MODE_BASIC)
+		return DELAY_NO_LEADER;
+	return backlog && now_us < group->advance.log_us + busy_us ? DELAY_BUSY : DELAY_UNKNOWN;
+}
+
 static __always_inline void count_proposal(struct paxos_group *group,
 					   const struct paxos_request *request,
 					   const struct paxos_answer *answer, int error, u64 now_us)
@@ -141,6 +170,8 @@ static __always_inline void finish_at(struct paxos_group *group, struct paxos_re
 		paxos_progress_note(&group->advance.barriers, request->queued_us, now_us, error);
 	}
 	request->why = answer->why;
+	if (error == -EHOSTUNREACH && !answer->why)
+		request->why = find_delay(group, request, now_us);
 	request->slot = answer->slot;
 	request->ballot = answer->ballot;
 	paxos_queue_finish(&group->queue, request, error);
@@ -309,18 +340,35 @@ static void finalize_text(const struct paxos_request *request, char *text)
 		why_text(request, text);
 }
 
+static void delay_text(const struct paxos_request *request, char *text)
+{
+	const char *cause = "timed out", *effect = "nothing was changed";
+
+	switch (request->why) {
+	case DELAY_NO_QUORUM:
+		cause = "no quorum";
+		break;
+	case DELAY_INACTIVE:
+		cause = "this node is not active";
+		break;
+	case DELAY_NO_LEADER:
+		cause = "no leader is known";
+		break;
+	case DELAY_BUSY:
+		cause = "this node is busy";
+		break;
+	}
+	if (request->kind == PAXOS_KIND_PROPOSE)
+		effect = "the value was never sent and is withdrawn";
+	else if (request->kind == PAXOS_KIND_BARRIER)
+		effect = "no majority confirmed the barrier in time";
+	set_text(text, "%s: %s", cause, effect);
+}
+
 /* The message for a command that failed with only an error code. */
 static void error_text(const struct paxos_request *request, char *text)
 {
 	switch (-request->error) {
-	case EHOSTUNREACH:
-		if (request->kind == PAXOS_KIND_BARRIER)
-			set_text(text,
-				 "no majority confirmed the barrier in time: see paxosctl status");
-		else
-			set_text(text,
-				 "no quorum, or this node is not running; nothing was changed");
-		break;
 	case ETIMEDOUT:
 		if (request->kind == PAXOS_KIND_TRANSFER)
 			set_text(text,
@@ -359,6 +407,8 @@ void paxos_outcome_text(const struct paxos_request *request, char *text)
 		return;
 	if (request->kind == PAXOS_KIND_CLAIM_DEL && request->error == -ENOENT)
 		set_text(text, "no such claim: %s", request->claim);
+	else if (request->why >= DELAY_UNKNOWN)
+		delay_text(request, text);
 	else if (request->kind == PAXOS_KIND_FINALIZE && request->why)
 		finalize_text(request, text);
 	else if (request->why)

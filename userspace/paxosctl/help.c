@@ -93,7 +93,7 @@ int help_overview(bool all)
 	puts("\nOptions (accepted in any position):");
 	print_options(global_options, NULL);
 	puts("\nExit status: 0 done, 1 usage, 2 refused, 3 timed out (outcome unknown),\n"
-	     "4 no quorum, unhealthy or damaged, 5 not found, 6 no kernel module.\n\n"
+	     "4 no quorum, busy, unhealthy or damaged, 5 not found, 6 no kernel module.\n\n"
 	     "Run paxosctl help COMMAND for its options and an example.");
 	if (!all)
 		puts("Run paxosctl help all to list the manual commands too.");

@@ -386,7 +386,7 @@ static void test_failures(void)
 	holds(number("count") == number("chosen"), code, "latencies are those of what was chosen");
 	kernel.error = EHOSTUNREACH;
 	code = run("kv --clients 4 --seconds 0.2");
-	holds(code == EXIT_UNHEALTHY && strstr(printed, "withdrawn, no quorum ") &&
+	holds(code == EXIT_UNHEALTHY && strstr(printed, "withdrawn, never sent ") &&
 	      strstr(printed, "(hears 1 of 3)"), code, "no quorum");
 	kernel.fail_each = 1;
 	kernel.error = ENOSPC;

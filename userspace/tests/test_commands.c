@@ -482,6 +482,9 @@ static void test_failures(void)
 	fails(EIO, "", "trim kv 5", EXIT_UNKNOWN, "outcome unknown");
 	fails(ESTALE, "", "propose kv x --client 7 --seq 1", EXIT_UNKNOWN, "outcome unknown");
 	fails(EHOSTUNREACH, "", "propose kv x", EXIT_UNHEALTHY, "withdrawn (hears 1 of 3)\n");
+	fails(EHOSTUNREACH, "this node is busy", "propose kv x", EXIT_UNHEALTHY,
+	      "paxosctl: this node is busy (");
+	fails(ETIMEDOUT, "", "propose kv x", EXIT_UNKNOWN, "paxosctl: outcome unknown");
 	fails(EHOSTUNREACH, "", "propose kv x --client 7 --seq 1", EXIT_UNKNOWN, "outcome unknown");
 	kernel.refuse = -ENOENT;
 	fails(0, "", "barrier nope", EXIT_MISSING, "");

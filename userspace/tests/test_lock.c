@@ -242,7 +242,7 @@ static void test_waiting(void)
 	      "-w ends in a silent conflict");
 	fails((struct fake) { .state = PAXOS_LOCK_QUEUED, .health = PAXOS_LOCK_STALE },
 	      "g a -w .01 -- sh", 4, "no quorum", "a stale table does not prove a conflict");
-	fails((struct fake) { .state = PAXOS_LOCK_PENDING }, "g a -n -- sh", 4, "no quorum",
+	fails((struct fake) { .state = PAXOS_LOCK_PENDING }, "g a -n -- sh", 4, "it is busy or",
 	      "-n gives up on a group that does not answer");
 	tap_ok(now_us() - request.began_us >= 2500000, "but not sooner in a fast group");
 	fails((struct fake) { .state = PAXOS_LOCK_FULL }, "g a -- sh", 2, "is full", "a full table");

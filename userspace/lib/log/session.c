@@ -19,7 +19,7 @@ const char *result_text(const struct ipc_result *result)
 	if (result->message[0])
 		return result->message;
 	if (result->error == EHOSTUNREACH)
-		return "no quorum";
+		return "no quorum, or this node is busy";
 	return result->error == ENOSPC ? "the log is full" : strerror(result->error);
 }
 

@@ -84,7 +84,7 @@ static void print_failures(const struct load *load)
 {
 	static const char * const words[] = {
 		[LOAD_TIMED_OUT] = "timed out",
-		[LOAD_WITHDRAWN] = "withdrawn, no quorum",
+		[LOAD_WITHDRAWN] = "withdrawn, never sent",
 		[LOAD_FULL] = "refused, journal full",
 		[LOAD_DISK] = "unknown, disk failed",
 		[LOAD_GONE] = "unknown, group stopped",
@@ -152,7 +152,7 @@ static int judge(const struct load *load)
 	if (load->first_refused)
 		snprintf(text, sizeof(text), "%s", load->refusal);
 	else
-		outcome_text(error, load->timeout_ms, text, sizeof(text));
+		outcome_text(error, load->message, load->timeout_ms, text, sizeof(text));
 	if (!load->first_refused)
 		status_reason(load->ipc, load->group, error, reason);
 	return fail(load->first_refused ? ipc_exit_status(-error) : outcome_status(error),

@@ -126,6 +126,9 @@ static void on_result(void *context, const struct ipc_result *result)
 	    flight->cookie != result->cookie)
 		return;
 	socket->heard_us = load_now(socket->load);
+	if (result->error && !socket->load->first_failure)
+		snprintf(socket->load->message, sizeof(socket->load->message), "%s",
+			 result->message);
 	answered(socket, flight, result->error, false);
 }
 

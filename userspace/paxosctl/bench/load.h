@@ -60,6 +60,7 @@ struct load {
 	uint64_t sending_us;	/* how long it was sent */
 	uint64_t failed[LOAD_FAILURES];
 	int first_failure;	/* a positive errno; 0: none */
+	char message[PAXOS_MESSAGE_TEXT_MAX + 1];	/* of that result; may be empty */
 	bool first_refused;	/* it is the kernel's answer to a request: @refusal */
 	char refusal[PAXOS_MESSAGE_TEXT_MAX + 64];
 	struct latency latency;	/* of those that were chosen */

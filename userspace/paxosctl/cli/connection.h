@@ -11,7 +11,7 @@ enum exit_status {
 	EXIT_USAGE = 1,
 	EXIT_REFUSED = 2,	/* the kernel (or the device) refused */
 	EXIT_UNKNOWN = 3,	/* timed out, outcome unknown */
-	EXIT_UNHEALTHY = 4,	/* no quorum, unhealthy or damaged */
+	EXIT_UNHEALTHY = 4,	/* no quorum, busy, unhealthy or damaged */
 	EXIT_MISSING = 5,	/* not found */
 	EXIT_NO_MODULE = 6,
 };

@@ -57,11 +57,14 @@ static int conflict(const struct lock_request *request)
 	return request->conflict_code;
 }
 
-static int no_quorum(const struct lock_request *request)
+static int unanswered(const struct lock_request *request, const struct lock_queue *queue)
 {
 	return fail(EXIT_UNHEALTHY,
-		    "cannot get lock %s: this node of group %s has no quorum or is catching up; see paxosctl status %s",
-		    request->name, request->group, request->group);
+		    "cannot get lock %s: this node of group %s %s; see paxosctl status %s",
+		    request->name, request->group,
+		    queue->head.health == PAXOS_LOCK_CURRENT ?
+		    "got no answer in time, so it is busy or has no quorum any more" :
+		    "has no quorum or is catching up", request->group);
 }
 
 static bool is_waiting(const struct paxos_lock_status *status)
@@ -106,11 +109,11 @@ static int await_answer(const struct lock_request *request, int device, uint64_t
 		if (!is_waiting(&status))
 			return conclude(request, device, &status, token);
 		if (request->wait_ms && queue.head.health != PAXOS_LOCK_CURRENT)
-			return no_quorum(request);
+			return unanswered(request, &queue);
 		if (status.state == PAXOS_LOCK_QUEUED)
 			return conflict(request);
 		if (now_us() >= end_us)
-			return no_quorum(request);
+			return unanswered(request, &queue);
 		process_poll(&(struct pollfd) { device, POLLIN | POLLPRI, 0 }, 1, end_us);
 	}
 }

@@ -19,7 +19,8 @@ static const struct result {
 } results[] = {
 	{ 0, OUTCOME_CHOSEN, "the value is chosen" },
 	{ EALREADY, OUTCOME_CHOSEN, "the value was chosen earlier" },
-	{ EHOSTUNREACH, OUTCOME_NEVER, "no quorum: the value was never sent and is withdrawn" },
+	{ EHOSTUNREACH, OUTCOME_NEVER,
+	  "no quorum, or this node is busy: the value was never sent and is withdrawn" },
 	{ ENOSPC, OUTCOME_NEVER, "the journal is full until the log is trimmed" },
 	{ ECANCELED, OUTCOME_NEVER, "the previous value was not sent, so this one is withdrawn" },
 	{ EOPNOTSUPP, OUTCOME_NEVER,
@@ -58,12 +59,15 @@ int outcome_status(int error)
 	return status[outcome_of(error)];
 }
 
-void outcome_text(int error, uint32_t timeout_ms, char *text, size_t size)
+void outcome_text(int error, const char *message, uint32_t timeout_ms, char *text, size_t size)
 {
 	char late[48] = "";
 
-	if (error == ETIMEDOUT)
+	/* Only the module knows why a value was withdrawn, and older ones do not say. */
+	if (error != EHOSTUNREACH || !*message)
+		message = find_result(error).text;
+	if (error == ETIMEDOUT && timeout_ms)
 		snprintf(late, sizeof(late), "timed out after %.*f s: ", timeout_ms < 100 ? 3 : 1,
 			 timeout_ms / 1000.0);
-	snprintf(text, size, "%s%s", late, find_result(error).text);
+	snprintf(text, size, "%s%s", late, message);
 }

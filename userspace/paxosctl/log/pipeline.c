@@ -55,6 +55,8 @@ static void on_result(void *context, const struct ipc_result *result)
 	flight->ballot = result->ballot;
 	flight->newest = result->newest;
 	pipeline->heard_us = now_us();
+	if (result->error == EHOSTUNREACH && !pipeline->withdrawal[0])
+		snprintf(pipeline->withdrawal, sizeof(pipeline->withdrawal), "%s", result->message);
 	/* Module 0.1.0 reports a retry as withdrawn, although an earlier attempt may be chosen. */
 	answer(pipeline, flight,
 	       pipeline->client && result->error == EHOSTUNREACH ? ETIMEDOUT : result->error);

@@ -56,6 +56,7 @@ struct pipeline {
 	uint64_t heard_us;
 	bool stop;		/* send nothing more */
 	char refusal[PAXOS_MESSAGE_TEXT_MAX + 64];	/* why a request was refused */
+	char withdrawal[PAXOS_MESSAGE_TEXT_MAX + 1];	/* why the first value was withdrawn */
 };
 
 /* Explains in @pipeline->refusal why the input's last value, of @length bytes, is refused. */

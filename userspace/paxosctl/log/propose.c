@@ -51,10 +51,15 @@ static int failure_status(const struct flight *flight)
 static void failure_text(const struct propose *propose, const struct flight *flight, char *text,
 			 size_t size)
 {
+	const struct pipeline *pipeline = &propose->pipeline;
+	/* A node that skips the value's slot, or is removed, does not wait for the timeout. */
+	bool early = flight->latency_us < pipeline->timeout_ms * 1000ull;
+
 	if (flight->refused)
-		snprintf(text, size, "%s", propose->pipeline.refusal);
+		snprintf(text, size, "%s", pipeline->refusal);
 	else
-		outcome_text(flight->error, propose->pipeline.timeout_ms, text, size);
+		outcome_text(flight->error, pipeline->withdrawal, early ? 0 : pipeline->timeout_ms,
+			     text, size);
 }
 
 static void print_failed_row(struct propose *propose, const struct flight *flight)

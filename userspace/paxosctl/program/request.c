@@ -116,7 +116,7 @@ int program_ask(const struct queued *queued, enum marker_request request, uint16
 	error = proposal.result.error;
 	if (!error)
 		return EXIT_DONE;
-	outcome_text(error, marker.timeout_ms, text, sizeof(text));
+	outcome_text(error, proposal.result.message, marker.timeout_ms, text, sizeof(text));
 	status_reason(queued->ipc, queued->group, error, reason);
 	return fail(outcome_status(error), "cannot put the request into the log: %s%s",
 		    error == ENOSPC ? "the journal is full" : text, reason);

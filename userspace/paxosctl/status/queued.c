@@ -111,7 +111,7 @@ static const char *error_text(int error)
 	case EIO:
 		return "outcome unknown";
 	case EHOSTUNREACH:
-		return "no quorum; nothing was changed";
+		return "no quorum, or this node is busy; nothing was changed";
 	case EAGAIN:
 		return "the node has not caught up";
 	case EBUSY:

@@ -85,7 +85,7 @@ void write_flush(void)
 	} else {
 		/* The session sends nothing while it is paused. */
 		outbox_refuse_unsent(&write_outbox, false, -EAGAIN,
-				     away_reason() ?: "no quorum");
+				     away_reason() ?: "this host is not following the log");
 	}
 }
 
