@@ -526,14 +526,14 @@ static void test_files(void)
 	int code = propose_file("--lines --file", "one\r\n\r\n\n", 0);
 
 	holds(!code && kernel.requests == 1, code, "empty lines at the end of a file are ignored");
-	code = propose_file("--lines --file", "one\n\nthree\n", 0);
+	holds(strstr(printed, "may be reordered"), code, "an old log format gets a warning");
+	code = propose_file("-j --lines --file", "\n\nthree\n", 0);
+	holds(!code && kernel.requests == 1 && strstr(printed, "\"line\":3"), code,
+	      "other empty lines are skipped, and count in the line numbers");
+	code = propose_file("--lines --file", "one\n\n", 2000000);
 	holds(code == EXIT_REFUSED && !kernel.requests &&
-	      strstr(printed, "nothing was proposed: line 2: value is empty"), code,
-	      "a file with an empty line elsewhere is refused as a whole");
-	code = propose_file("--lines --file", "one\n", 2000000);
-	holds(code == EXIT_REFUSED && !kernel.requests &&
-	      strstr(printed, "line 2: value is at least 1048576 bytes"), code,
-	      "so is a file with a long line");
+	      strstr(printed, "line 3: value is at least 1048576 bytes"), code,
+	      "a file with a long line is refused as a whole");
 	code = propose_file("--file", "", 2000000);
 	holds(code == EXIT_REFUSED && strstr(printed, "value is 2000000 bytes"), code,
 	      "a large file is reported with its size");

@@ -41,16 +41,18 @@ static void test_lines(void)
 	tap_ok(says(&input, INPUT_WAIT), "lines wait for input");
 	put(end[1], "one\n\ntw");
 	input_fill(&input);
-	tap_ok(gives(&input, "one") && gives(&input, ""), "whole lines come, empty ones too");
+	tap_ok(gives(&input, "one") && input.line == 1, "whole lines come");
 	tap_ok(says(&input, INPUT_WAIT), "a part of a line waits");
 	put(end[1], "o\nthree");
 	input_fill(&input);
-	tap_ok(gives(&input, "two") && input.number == 3, "it comes when it is whole");
+	tap_ok(gives(&input, "two") && input.number == 2 && input.line == 3 && !input.unterminated,
+	       "it comes when it is whole, and an empty line counts only as a line");
 	close(end[1]);
 	tap_ok(says(&input, INPUT_WAIT), "the last may have no newline");
 	input_fill(&input);
 	tap_ok(gives(&input, "three") && says(&input, INPUT_END), "and comes at the end");
-	tap_ok(input.number == 4 && input.consumed == 14, "lines and bytes are counted");
+	tap_ok(input.line == 4 && input.consumed == 14 && input.unterminated,
+	       "lines and bytes are counted");
 	input_free(&input);
 	close(end[0]);
 }
@@ -67,7 +69,7 @@ static void test_editors(void)
 	input_file(&input, end[0], true);
 	while (!input.ended)
 		input_fill(&input);
-	tap_ok(gives(&input, "one") && gives(&input, "") && gives(&input, "two\rthree"),
+	tap_ok(gives(&input, "one") && gives(&input, "two\rthree"),
 	       "a mark before the first line and returns at line ends are no part of values");
 	tap_ok(gives(&input, "\xef\xbb\xbf\r") && says(&input, INPUT_END) && input.consumed == 25,
 	       "elsewhere they are");
@@ -94,6 +96,41 @@ static void test_editors(void)
 	       "nor are those that end in returns alone");
 	input_free(&input);
 	close(end[0]);
+}
+
+/* The input has only the value @expected, in line @line; or no value, if that is 0. */
+static bool has_only(const char *text, size_t size, bool null, const char *expected, uint64_t line)
+{
+	struct input input;
+	bool right;
+	int end[2];
+
+	if (pipe(end) || write(end[1], text, size) < 0)
+		return false;
+	close(end[1]);
+	input_file(&input, end[0], true);
+	input.null = null;
+	input.terminated = true;
+	while (!input.ended)
+		input_fill(&input);
+	right = (!line || gives(&input, expected)) && says(&input, INPUT_END) && !input.error &&
+		input.line == line && input.number == !!line;
+	input_free(&input);
+	close(end[0]);
+	return right;
+}
+
+#define HAS_ONLY(text, ...) has_only(text, sizeof(text) - 1, __VA_ARGS__)
+#define MARK "\xef\xbb\xbf"
+
+static void test_empty_lines(void)
+{
+	tap_ok(HAS_ONLY("\n\r\n\n", false, NULL, 0), "empty lines alone are no values");
+	tap_ok(HAS_ONLY(MARK, false, NULL, 0), "a mark alone is not an incomplete line");
+	tap_ok(HAS_ONLY(MARK "\r\n\r\none\r\n\r\n", false, "one", 3),
+	       "a first line with only a mark is empty");
+	tap_ok(HAS_ONLY("\n" MARK "\n", false, MARK, 2), "a mark in the second line is a value");
+	tap_ok(HAS_ONLY("\0\0\r\n\0\0", true, "\r\n", 3), "-z skips only empty values");
 }
 
 static void test_whole(void)
@@ -124,6 +161,7 @@ int main(void)
 	       says(&input, INPUT_END), "each word is a value");
 	test_lines();
 	test_editors();
+	test_empty_lines();
 	test_whole();
 	return tap_done();
 }

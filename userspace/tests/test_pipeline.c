@@ -299,13 +299,52 @@ static void test_sizes(void)
 
 	make_lines(&input, 5, 3);
 	run(&empty, &seen, &input);
-	tap_ok(seen.failed == 3 && seen.done == 3 && empty.seen == 2,
-	       "an empty line stops it, and those before it are chosen");
+	tap_ok(!seen.failed && seen.done == 4 && empty.seen == 4, "an empty line is skipped");
 	free(word[0]);
+}
+
+/* How many values of @length bytes does @backlog admit? */
+static unsigned int fill(struct backlog *backlog, uint64_t length)
+{
+	unsigned int count = 0;
+
+	for (; count < PAXOS_INFLIGHT_MAX && !backlog_is_full(backlog); count++)
+		backlog->bytes += length;
+	return count;
+}
+
+/* The values in flight in round @rounds, if a round takes @rtt_us plus its bytes at @rate. */
+static unsigned int window_after(unsigned int rounds, uint64_t length, uint64_t rtt_us,
+				 uint64_t rate)
+{
+	struct backlog backlog = { 0 };
+	unsigned int count = fill(&backlog, length);
+
+	while (--rounds) {
+		for (uint64_t ahead = 0; ahead < count * length; ahead += length)
+			backlog_remove(&backlog, length, ahead,
+				       rtt_us + (ahead + length) * 1000000 / rate);
+		count = fill(&backlog, length);
+	}
+	return count;
+}
+
+static void test_backlog(void)
+{
+	tap_ok(window_after(1, 200, 0, 1) == 256 && window_after(9, 200, 3000000, 100000) == 256,
+	       "small values always have the full window");
+	tap_ok(window_after(1, 32768, 0, 1) == 2, "large ones start with 64 KiB");
+	tap_ok(window_after(2, 32768, 2000, 1000000000) == 256 &&
+	       window_after(3, 32768, 80000, 100000000) == 256,
+	       "they get the full window in the second round, or in the third on a long path");
+	tap_ok(window_after(9, 32768, 10000, 125000) == 8, "a thin link gets two seconds of them");
+	tap_ok(backlog_timeout_ms(PAXOS_TIMEOUT_MAX_MS, 8 << 20) == PAXOS_TIMEOUT_MAX_MS,
+	       "an extended timeout stays valid");
 }
 
 int main(void)
 {
+	test_backlog();
 	test_many();
 	test_kept_answers();
 	test_failure();

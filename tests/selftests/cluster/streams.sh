@@ -41,14 +41,50 @@ repeats_nothing() { refuses 0 "skipped 2500 lines" stream 1 --client 7 && is_inp
 
 other_input_is_refused() {
 	input other 3000 && refuses 2 "line 2493 differs" stream 1 --client 7 &&
-		input other 20 && refuses 2 "already proposed 2500 lines" stream 1 --client 7 &&
+		input other 20 && refuses 2 "already proposed 2500 values" stream 1 --client 7 &&
 		px 1 propose kv single --client 8 --seq 5 && refuses 3 "previous value" stream 1 --client 8 &&
-		is "" logged 1 other
+		refuses 3 "do not repeat this run" stream 1 --client 8 && is "" logged 1 other
 }
 
 fragment_is_refused() {
 	printf 'cut 1\ncut' | refuses 2 "no ending" px 1 propose kv --lines --client 4 &&
 		input cut 2 && stream 2 --client 4 && is_input 1 cut
+}
+
+# A file keeps its last line, and the warning comes only with a client id.
+unterminated_file() {
+	printf 'open 1\n\nopen 2' >/tmp/input && lacks warning eval 'stream 1 2>&1' &&
+		refuses 0 "line 3 does not end in a newline" stream 1 --client 12 &&
+		is "open 1 open 2 open 1 open 2" eval 'logged 1 open | xargs' &&
+		printf 'open 3\0open' |
+		refuses 2 "NUL byte; at least the first 1 lines are chosen; repeat the same input, unless 512" \
+			px 1 propose kv -z --client 13
+}
+
+# Sequence numbers count the values, and messages count the lines.
+empty_lines() {
+	input gap 3 && stream 1 --client 14 && lines_of gap 5 | sed 's/$/\r\n\r/' >/tmp/input &&
+		refuses 0 "skipped 5 lines" stream 2 --client 14 && input gap 5 && is_input 1 gap &&
+		printf '\ngap 1\n\nother\n' | refuses 2 "line 4 differs" px 1 propose kv --lines --client 14 &&
+		printf '\nrest 1\n\nrest 2\n\n%040000d\n' 0 |
+		refuses 2 "line 6 is the first that failed: value is 40000 bytes; at most 32768 are allowed; the first 4 lines are chosen" \
+			px 1 propose kv --lines
+}
+
+# Descriptor 7 feeds a producer on node 2, whose process is $!.  It has proposed the first line.
+live_producer() { # first line, option...
+	rm -f /tmp/pipe /tmp/slots && mkfifo /tmp/pipe && exec 7<>/tmp/pipe || return
+	spawn 2 -b propose kv --lines "${@:2}" </tmp/pipe >/tmp/slots 2>/tmp/error 7>&-
+	echo "$1" >&7 && comes_true 5 test -s /tmp/slots
+}
+
+# Ends the input of that producer, and prints its messages.
+last_line() { # process line
+	local status=0
+	echo "$2" >&7 && exec 7>&-
+	wait "$1" || status=$?
+	cat /tmp/error
+	return $status
 }
 
 # Runs 520 commands in one process.  & in their arguments becomes 1000, 1001 and so on.
@@ -61,9 +97,14 @@ continues_after_trim() {
 		refuses 0 "not compared" stream 1 --client 7 && is_input 2 killed
 }
 
+# A producer that waits for input is evicted too, and its advice must not repeat a line.
 evicted_is_refused() {
-	many_runs "a --seq 1 --client &" && refuses 3 "was evicted" stream 2 --client 7 &&
-		is_input 2 killed
+	local status=0
+	input quiet 2 && live_producer "quiet 1" --client 15 && many_runs "a --seq 1 --client &" || return
+	last_line $! "quiet 2" || status=$?
+	is 3 echo $status && grep 'first 1 lines are chosen, but do not repeat this run' /tmp/error &&
+		tail -n +2 /tmp/input | px 2 propose kv --lines --client 16 && is_input 1 quiet &&
+		input killed 2600 && refuses 3 "was evicted" stream 2 --client 7 && is_input 2 killed
 }
 
 # The node stops while lines are in flight.
@@ -89,21 +130,29 @@ no_gap_after_withdrawal() {
 		px 2 -t 3 -j propose kv --lines >/tmp/out 2>&1 || status=$?
 	wait $!
 	cat /tmp/out && is 4 echo $status && grep 'the first 0 lines are chosen, and no others' /tmp/out &&
-		grep '"outcome":"never"' /tmp/out && is "" logged 1 late
+		grep '"no quorum: the value.*"outcome":"never"' /tmp/out && is "" logged 1 late
 }
 
 # An idle producer has printed its slots, and outlives a restart of its node.
 idle_producer() {
-	rm -f /tmp/pipe && mkfifo /tmp/pipe && input idle 2 && is_well 2 && exec 7<>/tmp/pipe || return
-	spawn 2 -b propose kv --lines </tmp/pipe >/tmp/slots 7>&-
-	echo "idle 1" >&7
-	if comes_true 5 test -s /tmp/slots && stop_node 2 && on 2 up "$(conf 2)"; then
-		echo "idle 2" >&7
-	else
-		kill $!
-	fi
-	exec 7>&-
-	wait $! && is_input 1 idle
+	input idle 2 && is_well 2 && live_producer "idle 1" && stop_node 2 && on 2 up "$(conf 2)" &&
+		last_line $! "idle 2" && is_input 1 idle
+}
+
+node_stays_down() {
+	local status=0
+	live_producer "down 1" -t 1 && stop_node 2 && sleep 0.2 || return
+	last_line $! "down 2" || status=$?
+	on 2 up "$(conf 2)" && is 5 echo $status && is_well 2
+}
+
+# The next line arrives while the module is not loaded.
+reloaded_module() {
+	local i
+	input reload 3 && live_producer "reload 1" && for i in 1 2 3; do stop_node $i; done &&
+		rmmod paxos && sleep 0.2 && echo "reload 2" >&7 && sleep 1 && insmod /paxos.ko &&
+		for i in 1 2 3; do on $i up "$(conf $i)"; done && last_line $! "reload 3" &&
+		is_input 1 reload
 }
 
 # The process ends with the signal, after it has reported the prefix.
@@ -127,7 +176,7 @@ stream_to_head() { px 2 propose kv --lines </tmp/input | head -n 1; }
 
 shorter_input() {
 	lines_of short 30 | px 1 propose kv --lines --client 11 >/dev/null &&
-		lines_of short 25 | refuses 0 "shorter than the 30 lines" px 1 propose kv --lines --client 11 &&
+		lines_of short 25 | refuses 0 "shorter than the 30 values" px 1 propose kv --lines --client 11 &&
 		lines_of short 10 | refuses 2 "shorter or differs" px 1 propose kv --lines --client 11
 }
 
@@ -145,6 +194,52 @@ raw_stream() {
 raw_client() {
 	is "ok ENOLINK" at 2 /selftests/ordered client 6 1 3 && at 2 /selftests/ordered client 6 {2..10} &&
 		is "EALREADY EALREADY ok ok" at 2 /selftests/ordered client 6 1 2 3 11
+}
+
+wide_input() { # name count: lines of 32,000 bytes
+	awk -v name="$1" -v count="$2" 'BEGIN {
+		for (s = "x"; length(s) < 32000; s = s s);
+		while (i++ < count) print substr(name " " i " " s, 1, 32000) }' >/tmp/input
+}
+
+# Runs a command, and then repairs the links.
+slowly() {
+	local status=0
+	"$@" || status=$?
+	netem 3 off
+	return $status
+}
+
+# Together, the streams take three times their timeout.
+thin_link() {
+	local i pids=()
+	wide_input thin 20 && netem 3 delay 5ms rate 2mbit || return
+	for i in 1 2 3; do
+		spawn 1 -t 5 propose kv --lines </tmp/input >/dev/null
+		pids+=($!)
+	done
+	for i in "${pids[@]}"; do wait "$i" || return; done
+}
+
+# The stream has its full window when the link changes.
+link_changes() { # netem's arguments...
+	wide_input change 80 && netem 3 delay 5ms rate 100mbit || return
+	spawn 1 -t 3 -b propose kv --lines </tmp/input >/tmp/slots
+	until (($(wc -l </tmp/slots) > 4)); do usleep 10000; done
+	netem 3 "$@" && (($(wc -l </tmp/slots) < 50)) && wait $!
+}
+
+# The extended timeouts do not delay the failure.
+link_fails() {
+	local began=$SECONDS
+	refuses 3 "timed out after 3.0 s" link_changes loss 100% && ((SECONDS - began < 7))
+}
+
+# Values of 32,000 bytes fill the node's queue faster than the link empties it.
+busy_node() {
+	is_well 1 && lead 1 && netem 3 delay 5ms rate 2mbit &&
+		refuses 4 "first error: this node is busy: the value was never sent" \
+			px 1 -t 1 bench kv --size 32000 --clients 64 --seconds 1
 }
 
 full_journal() {
@@ -174,12 +269,17 @@ ok "a killed producer is completed on another host" repeats_after_kill
 ok "a further run proposes nothing" repeats_nothing
 ok "other input with the same client id is refused" other_input_is_refused
 ok "the fragment that a dying writer leaves is not proposed" fragment_is_refused
+ok "the last line of a file needs no ending" unterminated_file
+ok "empty lines are skipped, and keep their numbers" empty_lines
+ok "an empty argument is named" refuses 2 "nothing was proposed: value 2:" px 1 propose kv a "" c
 ok "520 runs without a client id evict no client" plain_runs_evict_nobody
 ok "a stream continues after a trim" continues_after_trim
-ok "an evicted client is refused" evicted_is_refused
+ok "an evicted client is refused, and is not advised to repeat its run" evicted_is_refused
 ok "a stopped node gives status 3, and leaves a prefix" stopped_node
 ok "no line is chosen after a withdrawn one" no_gap_after_withdrawal
 ok "an idle producer prints its slots, and survives a restart" idle_producer
+ok "and a reload of the module" reloaded_module
+ok "it waits for a missing group only until its timeout" node_stays_down
 ok "a signal reports the prefix" interrupted
 ok "so does a closed output pipe" closed_output
 ok "a closed standard input is an error" \
@@ -190,6 +290,12 @@ ok "netlink: a stream has no gap" raw_stream
 ok "netlink: a client's values have no gap, and old ones are known to be chosen" raw_client
 ok "netlink: RESULTS on an empty socket returns all results" \
 	is "all results after an overrun" at 1 /selftests/ordered burst 200
+begin "streams on a thin link"
+ok "a group for large values" fresh
+ok "three streams of large lines do not time out at 2 Mbit/s" slowly thin_link
+ok "nor does a stream whose link becomes that slow" slowly link_changes delay 5ms rate 2mbit
+ok "a stream whose link fails ends after its timeout" slowly link_fails
+ok "a busy node does not report a lack of quorum" slowly busy_node
 begin "streams in a full journal"
 ok "a stream continues after a full journal is trimmed" full_journal
 begin "streams after a recovery"

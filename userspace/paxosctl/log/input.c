@@ -45,7 +45,7 @@ static enum input_next next_word(struct input *input, const void **value, size_t
 {
 	if (input->number == (uint64_t)input->words)
 		return INPUT_END;
-	*value = input->word[input->number++];
+	*value = input->word[input->number];
 	*length = strlen(*value);
 	return INPUT_VALUE;
 }
@@ -53,7 +53,7 @@ static enum input_next next_word(struct input *input, const void **value, size_t
 /* Bytes of the mark that some editors put before the first line. */
 static size_t mark_length(const struct input *input, const char *line, size_t length)
 {
-	if (input->number || input->null)
+	if (input->number || input->empty || input->null)
 		return 0;
 	return length >= 3 && !memcmp(line, "\xef\xbb\xbf", 3) ? 3 : 0;
 }
@@ -70,15 +70,6 @@ static const char *find_wrong(const struct input *input, const char *line, size_
 	return NULL;
 }
 
-/* Does the buffer hold nothing but line endings, with room for more? */
-static bool has_only_empty_lines(const struct input *input)
-{
-	for (size_t i = input->start; i < input->end; i++)
-		if (input->bytes[i] != '\n' && input->bytes[i] != '\r')
-			return false;
-	return input->end - input->start < INPUT_BYTES;
-}
-
 static enum input_next next_line(struct input *input, const void **value, size_t *length)
 {
 	char *newline = memchr(input->bytes + input->scanned, input->null ? '\0' : '\n',
@@ -92,9 +83,6 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 	}
 	if (!newline && input->start == input->end)
 		return INPUT_END;
-	/* Empty lines after the last value are not values. */
-	if (newline && input->number && !input->null && has_only_empty_lines(input))
-		return input->ended ? INPUT_END : INPUT_WAIT;
 	input->cut = !newline && !input->ended;
 	if (newline) {
 		*length = newline - (input->bytes + input->start);
@@ -109,20 +97,29 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 		input->error = EILSEQ;
 		return INPUT_END;
 	}
-	if (!newline && input->ended && input->terminated) {
-		input->error = ENODATA;
-		return INPUT_END;
-	}
 	if (newline && *length && !input->null && newline[-1] == '\r')
 		--*length;
 	mark = mark_length(input, line, *length);
 	*length -= mark;
 	*value = line + mark;
+	input->unterminated = !newline && input->ended && *length;
+	if (input->unterminated && input->terminated) {
+		input->error = ENODATA;
+		return INPUT_END;
+	}
 	input->start += taken;
 	input->scanned = input->start;
 	input->consumed += taken;
-	input->number++;
 	return INPUT_VALUE;
+}
+
+static enum input_next next_filled_line(struct input *input, const void **value, size_t *length)
+{
+	enum input_next next;
+
+	while ((next = next_line(input, value, length)) == INPUT_VALUE && !*length)
+		input->empty++;
+	return next;
 }
 
 static enum input_next next_whole(struct input *input, const void **value, size_t *length)
@@ -133,18 +130,25 @@ static enum input_next next_whole(struct input *input, const void **value, size_
 		return INPUT_END;
 	*value = input->bytes;
 	*length = input->end;
-	input->number = 1;
 	input->cut = !input->ended;
 	return INPUT_VALUE;
 }
 
 enum input_next input_next(struct input *input, const void **value, size_t *length)
 {
-	if (input->fd < 0)
-		return next_word(input, value, length);
+	enum input_next next;
+
 	if (input->error)
 		return INPUT_END;
-	return input->lines ? next_line(input, value, length) : next_whole(input, value, length);
+	if (input->fd < 0)
+		next = next_word(input, value, length);
+	else if (input->lines)
+		next = next_filled_line(input, value, length);
+	else
+		next = next_whole(input, value, length);
+	if (next == INPUT_VALUE)
+		input->line = ++input->number + input->empty;
+	return next;
 }
 
 void input_fill(struct input *input)
@@ -168,14 +172,14 @@ void input_fill(struct input *input)
 	}
 }
 
-uint64_t input_find_bad_line(struct input *input, size_t most, size_t *length)
+uint64_t input_find_bad_value(struct input *input, size_t most, size_t *length)
 {
-	off_t offset = lseek(input->fd, 0, SEEK_CUR);
+	off_t offset = input->total ? lseek(input->fd, 0, SEEK_CUR) : 0;
 	struct input scan = *input;	/* borrows the empty buffer */
 	enum input_next next;
 	const void *value;
 
-	if (!input->lines || !input->total)
+	if (input->words < 2 && !(input->lines && input->total))
 		return 0;
 	while ((next = input_next(&scan, &value, length)) != INPUT_END) {
 		if (next == INPUT_WAIT)
@@ -184,7 +188,7 @@ uint64_t input_find_bad_line(struct input *input, size_t most, size_t *length)
 			break;
 	}
 	input->cut = scan.cut;
-	input->error = lseek(input->fd, offset, SEEK_SET) < 0 ? errno : scan.error;
+	input->error = input->total && lseek(input->fd, offset, SEEK_SET) < 0 ? errno : scan.error;
 	input->wrong = scan.wrong;
-	return next == INPUT_VALUE ? scan.number : 0;
+	return next == INPUT_VALUE ? scan.line : 0;
 }

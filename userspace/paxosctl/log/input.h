@@ -21,6 +21,9 @@ struct input {
 	bool null;		/* the lines end in NUL, and each other byte is kept */
 
 	uint64_t number;	/* values given out so far */
+	uint64_t line;		/* the position of the last one, which also counts empty lines */
+	uint64_t empty;		/* lines that were skipped */
+	bool unterminated;	/* the last value is a line without its ending */
 	char *bytes;		/* read and not yet given out: [start, end) */
 	size_t start;
 	size_t end;
@@ -42,14 +45,14 @@ enum input_next {
 void input_words(struct input *input, char **word, int words);
 void input_file(struct input *input, int fd, bool lines);
 /*
- * Checks every line of a regular file in advance, and returns to the first.  Returns the number of
- * the first line that is empty or longer than @most bytes, with its *@length; 0 if there is none,
- * or if the input cannot be read twice.
+ * Checks every word, or every line of a regular file, in advance, and returns to the first.
+ * Returns the position of the first value that is empty or longer than @most bytes, with its
+ * *@length; 0 if there is none, or if the input cannot be read twice.
  */
-uint64_t input_find_bad_line(struct input *input, size_t most, size_t *length);
+uint64_t input_find_bad_value(struct input *input, size_t most, size_t *length);
 void input_free(struct input *input);
 
-/* The value is valid until the next call about @input. */
+/* Skips empty lines.  The value is valid until the next call about @input. */
 enum input_next input_next(struct input *input, const void **value, size_t *length);
 /* Reads once from the fd: may wait. */
 void input_fill(struct input *input);

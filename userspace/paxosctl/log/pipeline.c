@@ -7,13 +7,16 @@
  * buffer had no room for waits there until it is asked for: so whenever nothing
  * was heard for a while, it is asked.  Should the kernel stay silent longer than
  * the proposal's own timeout allows, the tool answers in its place: outcome
- * unknown.
+ * unknown.  It does the same for a value whose timeout backlog.c has extended, once
+ * the stream has made no progress for the normal timeout.
  */
 #include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
 
 #include "../cli/output.h"
 #include "interrupt.h"
@@ -22,6 +25,7 @@
 
 #define GRACE_MS 5000		/* beyond a proposal's timeout, for the kernel's answer */
 #define ASK_AGAIN_MS 500
+#define IDLE_MS 100		/* less than a reload of the module takes */
 
 static uint64_t next_cookie = 1;
 
@@ -55,6 +59,8 @@ static void on_result(void *context, const struct ipc_result *result)
 	flight->ballot = result->ballot;
 	flight->newest = result->newest;
 	pipeline->heard_us = now_us();
+	if (!result->error)
+		pipeline->progress_us = pipeline->heard_us;
 	if (result->error == EHOSTUNREACH && !pipeline->withdrawal[0])
 		snprintf(pipeline->withdrawal, sizeof(pipeline->withdrawal), "%s", result->message);
 	/* Module 0.1.0 reports a retry as withdrawn, although an earlier attempt may be chosen. */
@@ -96,11 +102,7 @@ void pipeline_describe_length(struct pipeline *pipeline, uint64_t length)
 /* What the tool must refuse itself: the kernel would refuse the whole message. */
 static bool refuse_value(struct pipeline *pipeline, size_t length)
 {
-	bool alone = !pipeline->input->lines;
-
-	if (length <= PAXOS_VALUE_MAX && (length || alone))
-		return false;
-	if (alone && length <= IPC_VALUE_MAX)
+	if (length <= (pipeline->input->lines ? PAXOS_VALUE_MAX : IPC_VALUE_MAX))
 		return false;
 	pipeline_describe_length(pipeline, length);
 	return true;
@@ -108,7 +110,7 @@ static bool refuse_value(struct pipeline *pipeline, size_t length)
 
 static bool may_send(const struct pipeline *pipeline)
 {
-	return !pipeline->stop &&
+	return !pipeline->stop && !backlog_is_full(&pipeline->backlog) &&
 	       pipeline->tail - pipeline->head < (pipeline->singly ? 1 : PAXOS_INFLIGHT_MAX);
 }
 
@@ -128,19 +130,23 @@ static bool add_value(struct pipeline *pipeline, const void *value, size_t lengt
 
 	*flight = (struct flight) {
 		.number = pipeline->input->number,
+		.line = pipeline->input->line,
+		.length = length,
+		.ahead = pipeline->backlog.bytes,
 		.sent_us = now_us(),
 	};
+	pipeline->backlog.bytes += length;
 	next_cookie = cookie + 1;
 	if (refuse_value(pipeline, length)) {
 		flight->refused = true;
-		answer(pipeline, flight, length ? EMSGSIZE : EINVAL);
+		answer(pipeline, flight, EMSGSIZE);
 		return false;
 	}
 	ipc_propose_add(pipeline->ipc, &(struct ipc_proposal) {
 		.value = value,
 		.length = length,
 		.cookie = cookie,
-		.timeout_ms = pipeline->timeout_ms,
+		.timeout_ms = backlog_timeout_ms(pipeline->timeout_ms, flight->ahead),
 		.client = pipeline->client,
 		.sequence = sequence_of_last(pipeline),
 		.ordered = pipeline->ordered && pipeline->client,
@@ -148,6 +154,23 @@ static bool add_value(struct pipeline *pipeline, const void *value, size_t lengt
 	pipeline->value = value;
 	pipeline->length = length;
 	return true;
+}
+
+/* During a pause, the module may have been reloaded, and the group may not be back yet. */
+static void end_pause(struct pipeline *pipeline)
+{
+	uint64_t end_us = now_us() + pipeline->timeout_ms * 1000ull;
+	struct ipc_status status;
+
+	pipeline->idle = false;
+	pipeline->backlog = (struct backlog) { 0 };
+	while (ipc_status(pipeline->ipc, pipeline->group, &status) == -ENOENT) {
+		if (ipc_reconnect(pipeline->ipc))
+			continue;
+		if (now_us() >= end_us || interrupt_signal())
+			return;
+		usleep(IDLE_MS * 1000);
+	}
 }
 
 /* One message, as full as the input and the window allow; *@next says what ended it. */
@@ -172,6 +195,8 @@ static int send_message(struct pipeline *pipeline, enum input_next *next)
 		*next = input_next(pipeline->input, &value, &length);
 		if (*next != INPUT_VALUE)
 			break;
+		if (pipeline->idle)
+			end_pause(pipeline);
 		if (pipeline->input->number > pipeline->skip_through)
 			added += add_value(pipeline, value, length);
 	}
@@ -204,15 +229,29 @@ static int send_values(struct pipeline *pipeline, bool *wait)
 	return 0;
 }
 
+static uint64_t deadline_us(const struct pipeline *pipeline, const struct flight *flight)
+{
+	uint64_t timeout_us = pipeline->timeout_ms * 1000ull;
+
+	if (backlog_timeout_ms(pipeline->timeout_ms, flight->ahead) > pipeline->timeout_ms)
+		return MAX(flight->sent_us, pipeline->progress_us) + timeout_us;
+	return flight->sent_us + timeout_us + GRACE_MS * 1000ull;
+}
+
 static void give_up_late_ones(struct pipeline *pipeline)
 {
-	uint64_t limit_us = (pipeline->timeout_ms + GRACE_MS) * 1000ull, now = now_us();
+	uint64_t now = now_us();
 
 	for (uint64_t number = pipeline->head; number < pipeline->tail; number++) {
 		struct flight *flight = flight_at(pipeline, number);
 
-		if (!flight->answered && now - flight->sent_us > limit_us)
+		/* The later ones were sent later still. */
+		if (now - flight->sent_us <= pipeline->timeout_ms * 1000ull)
+			return;
+		if (!flight->answered && now > deadline_us(pipeline, flight)) {
 			answer(pipeline, flight, ETIMEDOUT);
+			pipeline->gave_up = true;
+		}
 	}
 }
 
@@ -224,6 +263,8 @@ static void take_done(struct pipeline *pipeline)
 		if (!flight->answered)
 			return;
 		pipeline->head++;
+		backlog_remove(&pipeline->backlog, flight->length, flight->ahead,
+			       flight->latency_us);
 		pipeline->done(pipeline->context, flight);
 	}
 }
@@ -238,6 +279,7 @@ static int wait_for_something(struct pipeline *pipeline, bool input)
 
 	if (poll(poller, 2, waiting ? ASK_AGAIN_MS : -1) < 0)
 		return errno == EINTR ? 0 : -errno;
+	pipeline->idle = !waiting && now_us() - pipeline->heard_us > IDLE_MS * 1000;
 	if (poller[1].revents)
 		input_fill(pipeline->input);
 	return 0;
@@ -269,6 +311,7 @@ int pipeline_run(struct pipeline *pipeline)
 	int error;
 
 	pipeline->base = next_cookie;
+	pipeline->heard_us = now_us();
 	for (;;) {
 		error = send_values(pipeline, &wait);
 		if (error)

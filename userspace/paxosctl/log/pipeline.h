@@ -5,12 +5,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "backlog.h"
 #include "input.h"
 #include "../../lib/ipc.h"
 
 /* One proposal and what became of it. */
 struct flight {
 	uint64_t number;	/* of the value in the input, from 1 */
+	uint64_t line;		/* see struct input */
+	uint32_t length;
+	uint32_t ahead;		/* bytes that were in flight when it was sent */
 	uint32_t sequence;	/* of the message that carried it; 0: not sent */
 	uint64_t sent_us;
 	bool answered;
@@ -53,7 +57,11 @@ struct pipeline {
 	uint64_t stream;	/* the first flight of the current stream, without @client */
 	const void *value;	/* the last one that was sent */
 	size_t length;
+	struct backlog backlog;
 	uint64_t heard_us;
+	uint64_t progress_us;	/* when a value was last reported as chosen */
+	bool idle;		/* the input has paused, with nothing in flight */
+	bool gave_up;		/* the module may still hold some of the values */
 	bool stop;		/* send nothing more */
 	char refusal[PAXOS_MESSAGE_TEXT_MAX + 64];	/* why a request was refused */
 	char withdrawal[PAXOS_MESSAGE_TEXT_MAX + 1];	/* why the first value was withdrawn */

@@ -33,7 +33,7 @@ struct propose {
 	uint64_t chosen;
 	uint64_t first_slot;
 	uint64_t last_slot;
-	uint64_t prefix;	/* the values through this number are known to be chosen */
+	uint64_t prefix;	/* the values through this line are known to be chosen */
 	uint64_t possible;	/* none after this one can be chosen */
 	struct flight failed;	/* the first that was not chosen */
 };
@@ -48,6 +48,16 @@ static int failure_status(const struct flight *flight)
 	return flight->refused ? ipc_exit_status(-flight->error) : outcome_status(flight->error);
 }
 
+static const char *noun(const struct propose *propose)
+{
+	return propose->input.lines ? "line" : "value";
+}
+
+static const char *ending(const struct propose *propose)
+{
+	return propose->input.null ? "a NUL byte" : "a newline";
+}
+
 static void failure_text(const struct propose *propose, const struct flight *flight, char *text,
 			 size_t size)
 {
@@ -55,7 +65,10 @@ static void failure_text(const struct propose *propose, const struct flight *fli
 	/* A node that skips the value's slot, or is removed, does not wait for the timeout. */
 	bool early = flight->latency_us < pipeline->timeout_ms * 1000ull;
 
-	if (flight->refused)
+	/* The usual text advises trying again, which would repeat the earlier values. */
+	if (flight->refused && flight->error == ENOMEM && propose->many)
+		snprintf(text, size, "out of memory");
+	else if (flight->refused)
 		snprintf(text, size, "%s", pipeline->refusal);
 	else
 		outcome_text(flight->error, pipeline->withdrawal, early ? 0 : pipeline->timeout_ms,
@@ -73,7 +86,7 @@ static void print_failed_row(struct propose *propose, const struct flight *fligh
 	json = json_pack("{s:o,s:s}", "error", error_json(failure_status(flight), text),
 			 "outcome", flight_outcome(flight) == OUTCOME_NEVER ? "never" : "unknown");
 	if (propose->input.lines)
-		json_object_set_new(json, "line", json_integer(flight->number));
+		json_object_set_new(json, "line", json_integer(flight->line));
 	print_json(json);
 }
 
@@ -88,7 +101,7 @@ static void print_row(struct propose *propose, const struct flight *flight)
 					 "latency_us", (json_int_t)flight->latency_us);
 
 		if (propose->input.lines)
-			json_object_set_new(json, "line", json_integer(flight->number));
+			json_object_set_new(json, "line", json_integer(flight->line));
 		print_json(json);
 	} else if (settings.brief) {
 		printf("%" PRIu64 "\n", flight->slot);
@@ -113,11 +126,11 @@ static void on_done(void *context, const struct flight *flight)
 	char note[64];
 
 	if (stream_skips(&propose->stream, &propose->pipeline, flight)) {
-		propose->prefix = propose->stream.skipped;
+		propose->prefix = propose->stream.skipped_line;
 		return;
 	}
 	if (outcome != OUTCOME_NEVER)
-		propose->possible = flight->number;
+		propose->possible = flight->line;
 	if (outcome != OUTCOME_CHOSEN) {
 		if (!propose->failed.error)
 			propose->failed = *flight;
@@ -125,7 +138,7 @@ static void on_done(void *context, const struct flight *flight)
 		return;
 	}
 	if (propose->pipeline.ordered || !propose->failed.error)
-		propose->prefix = flight->number;
+		propose->prefix = flight->line;
 	/* A concurrent run of this client has overtaken this one, so the slot is unknown. */
 	if (flight->error)
 		return;
@@ -140,13 +153,27 @@ static void on_done(void *context, const struct flight *flight)
 }
 
 /*
+ * Another run with this client id may have added more lines.  The client can be evicted at any
+ * time, also while its producer waits for input, so a repeated run is never safe unconditionally.
+ */
+static int fail_client(const struct propose *propose, int code, const char *text)
+{
+	const struct flight *failed = &propose->failed;
+
+	if (!failed->refused && (failed->error == ESTALE || failed->error == ENOLINK))
+		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, but do not repeat this run: "
+			    STREAM_USE_NEW_ID, text, propose->prefix);
+	return fail(code, "%s; at least the first %" PRIu64 " lines are chosen; repeat the same input, unless %u other client ids have been used since this one last added a line",
+		    text, propose->prefix, PAXOS_CLIENTS_MAX);
+}
+
+/*
  * Report the failure @text, and how much of the input is in the log.  The exit status is @code
  * only if the rest of the input can safely be proposed again.
  */
 static int fail_input(const struct propose *propose, int code, const char *text)
 {
-	const char *noun = propose->input.lines ? "lines" : "values";
-	char rest[96] = "no others";
+	char rest[96] = "no others: propose only the rest";
 
 	if (propose->possible > propose->prefix) {
 		code = EXIT_UNKNOWN;
@@ -156,12 +183,10 @@ static int fail_input(const struct propose *propose, int code, const char *text)
 	}
 	if (!propose->many)
 		return fail(code, "%s", text);
-	/* Another run with this client id may have added more. */
 	if (propose->pipeline.client)
-		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, and a repeated run skips them",
-			    text, propose->prefix);
-	return fail(code, "%s; the first %" PRIu64 " %s are chosen, and %s", text, propose->prefix,
-		    noun, rest);
+		return fail_client(propose, code, text);
+	return fail(code, "%s; the first %" PRIu64 " %ss are chosen, and %s", text, propose->prefix,
+		    noun(propose), rest);
 }
 
 /* After a signal or a failure of the connection, the values in flight get no answer. */
@@ -170,7 +195,7 @@ static int report_broken(struct propose *propose, int error)
 	const struct pipeline *pipeline = &propose->pipeline;
 
 	if (pipeline->head < pipeline->tail)
-		propose->possible = propose->input.number;
+		propose->possible = propose->input.line;
 	if (interrupt_signal())
 		return fail_input(propose, EXIT_REFUSED, strsignal(interrupt_signal()));
 	return fail_input(propose, ipc_exit_status(error), ipc_error_text(pipeline->ipc, error));
@@ -186,10 +211,13 @@ static int report(struct propose *propose)
 		return fail(EXIT_USAGE,
 			    "the lines %s, or propose the file as one value, without --lines",
 			    propose->input.wrong);
-	if (propose->input.error == ENODATA)
-		return fail_input(propose, EXIT_REFUSED,
-				  "the last line has no ending and may be incomplete, so it was not proposed; end the input with a newline");
-	if (propose->input.error) {
+	if (propose->input.error == ENODATA && !failed->error) {
+		snprintf(text, sizeof(text),
+			 "the last line has no ending and may be incomplete, so it was not proposed; complete it, and end it with %s",
+			 ending(propose));
+		return fail_input(propose, EXIT_REFUSED, text);
+	}
+	if (propose->input.error && !failed->error) {
 		snprintf(text, sizeof(text), "cannot read the input: %s",
 			 strerror(propose->input.error));
 		return fail_input(propose, EXIT_REFUSED, text);
@@ -205,7 +233,7 @@ static int report(struct propose *propose)
 	}
 	if (propose->many)
 		snprintf(which, sizeof(which), "%s %" PRIu64 " is the first that failed: ",
-			 propose->input.lines ? "line" : "value", failed->number);
+			 noun(propose), failed->line);
 	failure_text(propose, failed, text, sizeof(text));
 	if (!failed->refused)
 		status_reason(propose->pipeline.ipc, propose->pipeline.group, failed->error,
@@ -230,6 +258,10 @@ static int propose_input(struct propose *propose)
 		interrupt_catch();
 	error = pipeline_run(&propose->pipeline);
 	progress_end(&propose->progress);
+	if (propose->input.unterminated && !propose->input.error && propose->pipeline.client &&
+	    !propose->stream.code)
+		warning("line %" PRIu64 " does not end in %s, and is taken as complete: a later run cannot add to it",
+			propose->input.line, ending(propose));
 	if (error)
 		code = report_broken(propose, error);
 	else
@@ -269,7 +301,7 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 	return EXIT_DONE;
 }
 
-/* A sequence number is that of one value.  Lines are numbered by their position. */
+/* A sequence number is that of one value.  Non-empty lines are numbered from 1. */
 static int check_client(const struct args *args, const struct propose *propose)
 {
 	if (propose->input.lines && !propose->pipeline.sequence)
@@ -283,23 +315,23 @@ static int check_client(const struct args *args, const struct propose *propose)
 	return EXIT_DONE;
 }
 
-/* A file with a line that cannot be a value is refused before any line is proposed. */
-static int check_lines(struct propose *propose)
+/* If one word, or one line of a file, cannot be a value, none is proposed. */
+static int check_values(struct propose *propose)
 {
 	size_t length;
-	uint64_t line = input_find_bad_line(&propose->input, PAXOS_VALUE_MAX, &length);
+	uint64_t line = input_find_bad_value(&propose->input, PAXOS_VALUE_MAX, &length);
 
 	if (!line)
 		return EXIT_DONE;
 	pipeline_describe_length(&propose->pipeline, length);
-	return fail(EXIT_REFUSED, "nothing was proposed: line %" PRIu64 ": %s", line,
+	return fail(EXIT_REFUSED, "nothing was proposed: %s %" PRIu64 ": %s", noun(propose), line,
 		    propose->pipeline.refusal);
 }
 
 #define OPTIONS_OF struct propose
 static const struct option_row propose_options[] = {
 	{ "file", "FILE", "propose the contents of FILE", AS_TEXT(path) },
-	{ "lines", .help = "propose each line of FILE or of standard input" },
+	{ "lines", .help = "propose each non-empty line of FILE or of standard input" },
 	{ "null", .letter = 'z', .help = "like --lines, but each value ends in a NUL byte" },
 	{ "client", "ID", "make a retry safe; needs --lines or --seq",
 	  AS_NUMBER(pipeline.client, 1, UINT64_MAX) },
@@ -330,7 +362,10 @@ static int propose_run(const struct args *args)
 	propose.pipeline.done = on_done;
 	propose.pipeline.ipc = ipc_get(&code);
 	if (propose.pipeline.ipc)
-		code = check_lines(&propose) ?: propose_input(&propose);
+		code = check_values(&propose) ?: propose_input(&propose);
+	/* This withdraws the values that still wait, also if a batch continues. */
+	if (propose.pipeline.gave_up)
+		ipc_close();
 	input_free(&propose.input);
 	if (propose.input.fd > STDIN_FILENO)
 		close(propose.input.fd);
@@ -341,4 +376,5 @@ COMMAND(propose, "propose", propose_run, CATEGORY_LOG, "GROUP [VALUE...]",
 	"append values to the log and print their slots", .example = "kv hello",
 	.options = propose_options, .changes = true,
 	.notes = "A single VALUE of - proposes all of standard input. Several values are "
-		 "chosen in their order. After a timeout, a value may still be chosen.");
+		 "chosen in their order, unless the log still needs upgrade finalize. After a "
+		 "timeout, a value may still be chosen.");

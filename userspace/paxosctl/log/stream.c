@@ -2,10 +2,11 @@
 /*
  * Proposing several values in order, and resuming a client's stream.
  *
- * With a client id, the sequence number of a value is its position in the input.  A repeated run
- * proposes one value at a time, until one is not a duplicate.  The log remembers the slots of the
- * client's last values, so these are compared with the input.  That catches a client id that is
- * reused for other input, whose first values would otherwise be dropped.
+ * With a client id, the sequence number of a value is its position among the input's values, so
+ * empty lines do not count.  A repeated run proposes one value at a time, until one is not a
+ * duplicate.  The log remembers the slots of the client's last values, so these are compared with
+ * the input.  That catches a client id that is reused for other input, whose first values would
+ * otherwise be dropped.
  *
  * A log format without ordered entries gets a client's values one at a time, which also keeps their
  * order.  Other values are then not ordered.
@@ -21,7 +22,8 @@
 
 #define LOG_FORMAT_ORDER 5
 
-#define USE_NEW_ID "repeat the original input, or use a new client id, which proposes every line again"
+#define USE_NEW_ID "repeat the original input, or give a new client id only the lines that are " \
+	"not in the log"
 
 /* Could the log support order, although this node has not learned that yet? */
 static bool may_support_order(const struct ipc_status *status)
@@ -53,6 +55,8 @@ int stream_begin(struct stream *stream, struct pipeline *pipeline)
 	pipeline->ordered = status.delivered ? status.log_format >= LOG_FORMAT_ORDER :
 					       may_support_order(&status);
 	pipeline->singly = pipeline->client;
+	if (!pipeline->ordered && !pipeline->singly)
+		warning("the values may be reordered until paxosctl upgrade finalize has run");
 	*stream = (struct stream) { .seeking = pipeline->client, .slots = status.delivered };
 	return EXIT_DONE;
 }
@@ -93,7 +97,7 @@ static int compare(struct stream *stream, struct pipeline *pipeline, const struc
 	return fail(EXIT_REFUSED,
 		    "nothing was proposed: line %" PRIu64 " differs from slot %" PRIu64
 		    ", which client %" PRIu64 " proposed in its place: " USE_NEW_ID,
-		    flight->number, flight->slot, pipeline->client);
+		    flight->line, flight->slot, pipeline->client);
 }
 
 /* The input has ended, or continues with a new value, where the log has no duplicate to compare. */
@@ -102,10 +106,11 @@ static int fail_unmatched(const struct stream *stream, const struct pipeline *pi
 	if (stream->old.error == EALREADY)
 		return fail(EXIT_REFUSED,
 			    "nothing was proposed: client %" PRIu64 " has already proposed %" PRIu64
-			    " lines, and the input is shorter or differs: " USE_NEW_ID,
+			    " values, and the input is shorter or differs: " USE_NEW_ID,
 			    pipeline->client, stream->old.newest);
 	return fail(outcome_status(stream->old.error),
-		    "client %" PRIu64 " was evicted, or has proposed other input: outcome unknown; find its last line with paxosctl learn, and propose the rest with a new client id",
+		    "client %" PRIu64 " was evicted, or has proposed other input: outcome unknown; "
+		    STREAM_USE_NEW_ID,
 		    pipeline->client);
 }
 
@@ -115,7 +120,8 @@ static void end_search(struct stream *stream, struct pipeline *pipeline)
 	pipeline->singly = !pipeline->ordered;
 	if (stream->skipped)
 		warning("skipped %" PRIu64 " line%s that client %" PRIu64 " had already proposed%s",
-			stream->skipped, stream->skipped == 1 ? "" : "s", pipeline->client,
+			stream->skipped_line, stream->skipped_line == 1 ? "" : "s",
+			pipeline->client,
 			stream->compared ? "" :
 			"; their slots are trimmed or unreadable, so the input was not compared");
 }
@@ -141,6 +147,7 @@ bool stream_skips(struct stream *stream, struct pipeline *pipeline, const struct
 	} else if (!error && flight_is_duplicate(flight)) {
 		stream->old.error = 0;
 		stream->skipped = flight->number;
+		stream->skipped_line = flight->line;
 		stream->code = compare(stream, pipeline, flight);
 	} else if (error == ESTALE || (stream->old.error && (!error || error == ENOLINK))) {
 		if (error == ESTALE)
@@ -157,7 +164,7 @@ bool stream_skips(struct stream *stream, struct pipeline *pipeline, const struct
 int stream_end(struct stream *stream, struct pipeline *pipeline)
 {
 	if (stream->overtaken)
-		warning("%" PRIu64 " further lines are chosen, but their slots are no longer known",
+		warning("%" PRIu64 " further values are chosen, but their slots are no longer known",
 			stream->overtaken);
 	if (stream->code || !stream->seeking || pipeline->input->error)
 		return stream->code;
@@ -165,7 +172,7 @@ int stream_end(struct stream *stream, struct pipeline *pipeline)
 		return fail_unmatched(stream, pipeline);
 	end_search(stream, pipeline);
 	if (stream->old.newest > stream->skipped)
-		warning("the input is shorter than the %" PRIu64 " lines that this client has proposed",
+		warning("the input is shorter than the %" PRIu64 " values that this client has proposed",
 			stream->old.newest);
 	return EXIT_DONE;
 }

@@ -4,11 +4,16 @@
 
 #include "pipeline.h"
 
+/* A client that the log has forgotten would deliver every line again. */
+#define STREAM_USE_NEW_ID "find the last chosen line with paxosctl learn --sync, and propose " \
+	"only the later lines, with a new client id"
+
 /* The search for the first value that an earlier run with the same client id did not deliver. */
 struct stream {
 	bool seeking;
 	uint64_t slots;		/* in the log at the start, and so a bound on the earlier values */
 	uint64_t skipped;	/* the values through this one were delivered earlier */
+	uint64_t skipped_line;	/* that value's line */
 	uint64_t overtaken;	/* later values that another run delivered, in unknown slots */
 	bool compared;		/* one of them was found in the log */
 	struct flight old;	/* the last one with an unknown slot, unless already among them */
