@@ -76,6 +76,9 @@ before() { # scene [application]
 	install-a-snapshot) trim_without_host3 && sleep 4 ;;
 	restore-a-backup-of-the-log)
 		on 1 'paxosctl backup kv kv.backup' && lose_disk 1 && lose_disk 2 && lose_disk 3 ;;
+	ship-a-growing-file)
+		awk '/^```/ { inside = $0 == "```sh"; next } inside' /raw-log.md >/bin/ship-log &&
+			chmod +x /bin/ship-log ;;
 	rotate-the-key) old_key=$(key_id) ;;
 	esac
 }
@@ -90,6 +93,40 @@ consumer_resumes() {
 		on 1 "paxosctl -j learn kv --count $slot | cmp - entries && grep hello entries" &&
 		[ "$(on 2 "paxosctl learn kv --raw --sync --from $((slot + 1)) --log $log")" = later ] &&
 		on 1 'rm position entries'
+}
+
+# Runs the guide's commands again: the first prepares the consumer, and the second is the consumer.
+consumer() { # directory 1|2
+	awk -v wanted="$2" '/^## / { here = /Resume a consumer/ } /^```/ { code = !code; next }
+		here && code { count += sub(/^host1# /, ""); if (count == wanted) print }' \
+		/raw-log.md >/tmp/consumer && on 1 "cd $1 && . /tmp/consumer"
+}
+
+# The consumer starts on a trimmed log.  A copy of its disk has what a power cut would leave: ext4
+# has committed its journal after 7 s, but has not written other data yet.
+consumer_survives_power_cut() {
+	on 1 'paxosctl trim kv 1 && mkdir before after && truncate -s 8M /tmp/disk &&
+		mkfs.ext4 -q /tmp/disk && mount -o loop /tmp/disk before' &&
+		consumer before 1 && consumer before 2 && sync &&
+		on 1 'seq 5 | paxosctl propose kv --lines' && consumer before 2 && sleep 7 &&
+		on 1 'cp /tmp/disk /tmp/cut && mount -o loop /tmp/cut after &&
+			printf "{\"slo" >>after/entries && paxosctl propose kv last' && consumer after 2 &&
+		on 1 'grep -vx "{\"slo" after/entries | cmp - <(paxosctl -j learn kv) &&
+			umount -d before after && rm -r before after /tmp/disk /tmp/cut'
+}
+
+ship() { on 1 'ship-log kv /srv/shipped /srv/app.log.1 /srv/app.log'; }
+
+# The script meets an empty file, a crash before it saves its position, and a truncated file.
+ships_each_line_once() {
+	on 1 'mv /srv/app.log /srv/app.log.1 && touch /srv/app.log' && ship &&
+		on 1 'cp -r /srv/shipped /srv/old && echo third >>/srv/app.log' && ship &&
+		on 1 'cp /srv/old/* /srv/shipped && echo fourth >>/srv/app.log' && ship &&
+		on 1 'echo fifth >>/srv/app.log' && [ -z "$(ship 2>&1)" ] &&
+		[ "$(on 2 'paxosctl learn kv --sync --tail 7 --raw | xargs')" = \
+			"start first second start third fourth fifth" ] &&
+		on 1 ': >/srv/app.log' && [[ $(ship 2>&1) = *truncated ]] &&
+		on 1 'rm -r /srv/{shipped,old,app.log*}'
 }
 
 key_id() { on 1 'paxosctl -j status kv' | grep -o '"key":"[0-9a-f]\{8\}"'; }
@@ -176,7 +213,8 @@ after() { # scene
 	repeat-a-producer)
 		on 2 "paxosctl learn kv --sync --raw | tail -n 30 | cmp - <(seq 30)" &&
 			reusable=true ;;
-	resume-a-consumer) consumer_resumes && reusable=true ;;
+	ship-a-growing-file) ships_each_line_once && reusable=true ;;
+	resume-a-consumer) consumer_resumes && consumer_survives_power_cut && reusable=true ;;
 	install-a-snapshot) works "1 2 3" ;;	# trimmed and without a key, so not reusable
 	back-up) works "1 2 3" && restore_backup ;;
 	read-the-status) on_each "2 3" 'paxosctl up kv' && works "1 2 3" ;;
