@@ -235,11 +235,16 @@ link_fails() {
 	refuses 3 "timed out after 3.0 s" link_changes loss 100% && ((SECONDS - began < 7))
 }
 
-# Values of 32,000 bytes fill the node's queue faster than the link empties it.
+# The load is twice what the node may have in flight, so a further value waits in its queue.
 busy_node() {
-	is_well 1 && lead 1 && netem 3 delay 5ms rate 2mbit &&
-		refuses 4 "first error: this node is busy: the value was never sent" \
-			px 1 -t 1 bench kv --size 32000 --clients 64 --seconds 1
+	local status=0 text="this node is busy: the value was never sent"
+	is_well 1 && lead 1 && wide_input busy 1 && netem 3 delay 5ms rate 2mbit || return
+	spawn 1 -t 30 bench kv --size 32000 --clients 64 --seconds 30 >/dev/null 2>&1
+	sleep 1
+	refuses 4 "$text" px 1 -t 0.01 propose kv --file /tmp/input &&
+		refuses 4 "$text" px 1 -t 0.01 bench kv --size 32000 --clients 1 --seconds 0.01 || status=$?
+	kill -9 $!
+	return $status
 }
 
 full_journal() {
