@@ -102,7 +102,7 @@ struct paxos_request {
 	bool charged;			/* @value is charged to the caller's memory cgroup */
 	bool abandoned;			/* the caller has stopped waiting */
 	int error;			/* result: 0 or -errno */
-	u8 why;				/* result: enum paxos_why */
+	u8 why;				/* result: enum paxos_why, or a delay (outcome.c) */
 	u64 slot, ballot;		/* result: see struct paxos_answer */
 	struct paxos_owner *owner;
 	void (*done)(struct paxos_request *request);	/* process context, no lock held */
