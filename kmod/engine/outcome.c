@@ -104,12 +104,22 @@ static int outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 wh
 	return failed ? -EIO : -ETIMEDOUT;
 }
 
+/* Did @request have to wait for other values? */
+static bool has_backlog(const struct paxos_group *group, const struct paxos_request *request)
+{
+	u32 proposals = group->queue.proposals.count + group->queue.proposals_given;
+
+	/* A barrier needs no slot, so a single undecided value does not explain its delay. */
+	if (request->kind == PAXOS_KIND_BARRIER)
+		return proposals > 1;
+	return group->published.view.open || proposals > (request->kind == PAXOS_KIND_PROPOSE);
+}
+
 static noinline enum delay find_delay(const struct paxos_group *group,
 				      const struct paxos_request *request, u64 now_us)
 {
 	const struct paxos_view *view = &group->published.view;
-	u32 proposals = group->queue.proposals.count + group->queue.proposals_given;
-	bool backlog = view->open || proposals > (request->kind == PAXOS_KIND_PROPOSE);
+	bool backlog = has_backlog(group, request);
 	u64 busy_us = (u64)BUSY_ELECTIONS * group->election_ms * USEC_PER_MSEC;
 
 	if (view->state == PAXOS_STATE_NO_QUORUM)
