@@ -97,7 +97,8 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 		input->error = EILSEQ;
 		return INPUT_END;
 	}
-	if (newline && *length && !input->null && newline[-1] == '\r')
+	/* A lone carriage return at the end of the input is an empty line too. */
+	if ((newline ? *length : *length == 1) && !input->null && line[*length - 1] == '\r')
 		--*length;
 	mark = mark_length(input, line, *length);
 	*length -= mark;

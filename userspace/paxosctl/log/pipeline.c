@@ -279,7 +279,9 @@ static int wait_for_something(struct pipeline *pipeline, bool input)
 
 	if (poll(poller, 2, waiting ? ASK_AGAIN_MS : -1) < 0)
 		return errno == EINTR ? 0 : -errno;
-	pipeline->idle = !waiting && now_us() - pipeline->heard_us > IDLE_MS * 1000;
+	/* Only a stream has seen its group.  For a single value, the name may be mistyped. */
+	pipeline->idle = pipeline->input->lines && !waiting &&
+			 now_us() - pipeline->heard_us > IDLE_MS * 1000;
 	if (poller[1].revents)
 		input_fill(pipeline->input);
 	return 0;

@@ -159,12 +159,15 @@ static void on_done(void *context, const struct flight *flight)
 static int fail_client(const struct propose *propose, int code, const char *text)
 {
 	const struct flight *failed = &propose->failed;
+	const char *advice = failed->error == EMSGSIZE ?
+			     "shorten or remove that line, and repeat the run" :
+			     "repeat the same input";
 
 	if (!failed->refused && (failed->error == ESTALE || failed->error == ENOLINK))
 		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, but do not repeat this run: "
 			    STREAM_USE_NEW_ID, text, propose->prefix);
-	return fail(code, "%s; at least the first %" PRIu64 " lines are chosen; repeat the same input, unless %u other client ids have been used since this one last added a line",
-		    text, propose->prefix, PAXOS_CLIENTS_MAX);
+	return fail(code, "%s; at least the first %" PRIu64 " lines are chosen; %s, unless %u other client ids have been used since this one last added a line",
+		    text, propose->prefix, advice, PAXOS_CLIENTS_MAX);
 }
 
 /*
@@ -230,6 +233,12 @@ static int report(struct propose *propose)
 			       PRIu64 "/s\n", propose->chosen, propose->first_slot,
 			       propose->last_slot, rate(propose));
 		return EXIT_DONE;
+	}
+	/* A later value of the ordered stream is chosen, so this one must not be proposed again. */
+	if (failed->error == ETIMEDOUT && failed->line <= propose->prefix) {
+		snprintf(text, sizeof(text), "%s %" PRIu64 " timed out, but was chosen later",
+			 noun(propose), failed->line);
+		return fail_input(propose, failure_status(failed), text);
 	}
 	if (propose->many)
 		snprintf(which, sizeof(which), "%s %" PRIu64 " is the first that failed: ",
