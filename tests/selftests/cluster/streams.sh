@@ -71,6 +71,23 @@ empty_lines() {
 			px 1 propose kv --lines
 }
 
+lone_carriage_return() {
+	printf 'lone 1\r\n\r' | px 1 propose kv --lines --client 17 && is "lone 1" px 1 learn kv --tail 1 --raw
+}
+
+# The same input would fail again.
+long_line_is_removed() {
+	printf 'long 1\n%040000d\nlong 2\n' 0 |
+		refuses 2 "shorten or remove that line, and repeat" px 1 propose kv --lines --client 18 &&
+		input long 2 && stream 1 --client 18 && is_input 1 long
+}
+
+mistyped_group() {
+	local began=$SECONDS
+	{ sleep 0.3 && echo value; } | refuses 5 "no group typo" px 1 -t 10 propose typo - &&
+		((SECONDS - began < 5))
+}
+
 # Descriptor 7 feeds a producer on node 2, whose process is $!.  It has proposed the first line.
 live_producer() { # first line, option...
 	rm -f /tmp/pipe /tmp/slots && mkfifo /tmp/pipe && exec 7<>/tmp/pipe || return
@@ -131,6 +148,14 @@ no_gap_after_withdrawal() {
 	wait $!
 	cat /tmp/out && is 4 echo $status && grep 'the first 0 lines are chosen, and no others' /tmp/out &&
 		grep '"no quorum: the value.*"outcome":"never"' /tmp/out && is "" logged 1 late
+}
+
+# The followers' disks hang for longer than the first line's timeout.  The second line is in time.
+chosen_after_timeout() {
+	is_well 1 && lead 1 && dmsetup suspend disk2 && dmsetup suspend disk3 || return
+	{ echo "slow 1" && sleep 0.8 && echo "slow 2" && sleep 0.4; dmsetup resume disk2; dmsetup resume disk3; } |
+		refuses 3 "line 1 timed out, but was chosen later; the first 2 lines are chosen" \
+			px 1 -t 1 propose kv --lines && input slow 2 && is_input 1 slow
 }
 
 # An idle producer has printed its slots, and outlives a restart of its node.
@@ -242,9 +267,32 @@ busy_node() {
 	spawn 1 -t 30 bench kv --size 32000 --clients 64 --seconds 30 >/dev/null 2>&1
 	sleep 1
 	refuses 4 "$text" px 1 -t 0.01 propose kv --file /tmp/input &&
+		refuses 4 "this node is busy: no majority confirmed" px 1 -t 0.01 barrier kv &&
+		refuses 4 "this node is busy: nothing was changed" px 1 -t 0.01 member remove kv 3 &&
 		refuses 4 "$text" px 1 -t 0.01 bench kv --size 32000 --clients 1 --seconds 0.01 || status=$?
 	kill -9 $!
 	return $status
+}
+
+# The node has one value in flight, and has not noticed yet that it is cut off.
+cut_off_is_not_busy() {
+	px 1 propose kv before && cut_off 1 && refuses 3 "outcome unknown" px 1 -t 0.1 propose kv cut &&
+		refuses 4 "timed out: no majority confirmed" px 1 -t 0.1 barrier kv
+}
+
+names_cause() { # node cause
+	refuses 4 "$2: the value was never sent" px "$1" -t 0.1 propose kv value &&
+		refuses 4 "$2: no majority confirmed" px "$1" -t 0.1 barrier kv &&
+		refuses 4 "$2: nothing was changed" px "$1" -t 0.1 member remove kv 3 --force
+}
+
+# The other initial voters have not started yet.
+inactive_node() { format_disks 3 && start_node 1 3 && names_cause 1 "this node is not active"; }
+
+no_leader() {
+	local options="--leader never"
+	start_node 2 3 && start_node 3 3 && is_well 2 && px 2 propose kv value && stop_node 1 &&
+		sleep 3 && names_cause 2 "no leader is known"
 }
 
 full_journal() {
@@ -276,15 +324,19 @@ ok "other input with the same client id is refused" other_input_is_refused
 ok "the fragment that a dying writer leaves is not proposed" fragment_is_refused
 ok "the last line of a file needs no ending" unterminated_file
 ok "empty lines are skipped, and keep their numbers" empty_lines
+ok "so is a lone carriage return at the end" lone_carriage_return
+ok "a client's run continues once a line that is too long is removed" long_line_is_removed
 ok "an empty argument is named" refuses 2 "nothing was proposed: value 2:" px 1 propose kv a "" c
 ok "520 runs without a client id evict no client" plain_runs_evict_nobody
 ok "a stream continues after a trim" continues_after_trim
 ok "an evicted client is refused, and is not advised to repeat its run" evicted_is_refused
 ok "a stopped node gives status 3, and leaves a prefix" stopped_node
 ok "no line is chosen after a withdrawn one" no_gap_after_withdrawal
+ok "a line that is chosen after its timeout is not reported as failed" chosen_after_timeout
 ok "an idle producer prints its slots, and survives a restart" idle_producer
 ok "and a reload of the module" reloaded_module
 ok "it waits for a missing group only until its timeout" node_stays_down
+ok "a single value from a slow pipe does not wait for a missing group" mistyped_group
 ok "a signal reports the prefix" interrupted
 ok "so does a closed output pipe" closed_output
 ok "a closed standard input is an error" \
@@ -301,6 +353,11 @@ ok "three streams of large lines do not time out at 2 Mbit/s" slowly thin_link
 ok "nor does a stream whose link becomes that slow" slowly link_changes delay 5ms rate 2mbit
 ok "a stream whose link fails ends after its timeout" slowly link_fails
 ok "a busy node does not report a lack of quorum" slowly busy_node
+begin "causes of a withdrawal"
+ok "an inactive node is named as the cause" inactive_node
+ok "so is a missing leader" no_leader
+ok "a group with a leader" fresh
+ok "one value in flight does not make a barrier's node busy" cut_off_is_not_busy
 begin "streams in a full journal"
 ok "a stream continues after a full journal is trimmed" full_journal
 begin "streams after a recovery"
