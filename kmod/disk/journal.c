@@ -45,7 +45,7 @@ static void free_journal(struct paxos_journal *journal)
 	vfree(journal->small);
 	kfree(journal->exact_path);
 	kfree(journal->path);
-	kvfree(journal);
+	vfree(journal);
 }
 
 static void map_buffer(struct bio_vec *vec, u8 *block, u32 bytes)
@@ -148,7 +148,8 @@ static void make_printable(char *text)
  */
 struct paxos_journal *paxos_journal_take(int fd, const char *path, struct netlink_ext_ack *extack)
 {
-	struct paxos_journal *journal = kvzalloc(sizeof(*journal), GFP_KERNEL);
+	/* kmalloc() would round its size up from just above 32 KiB to 64 KiB. */
+	struct paxos_journal *journal = vzalloc(sizeof(*journal));
 	int err = -ENOMEM;
 
 	if (!journal)
