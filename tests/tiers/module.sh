@@ -10,8 +10,8 @@ add_tier ci selftests 100 "Configuration files, netlink, permissions, 10,000 hos
 add_tier ci storage 140 "Disks that fail, lose writes, have zeroed blocks or are mixed up."
 add_tier ci protocol 170 "Modes, leader transfer, membership, full journals, trimming,
 	deduplication and ordered streams."
-add_tier ci timing 120 "Message delays, priority, memory pressure, learners and barriers. The cost of
-	client ids, and of printing values."
+add_tier ci timing 145 "Message delays, priority, memory pressure, learners and barriers. The cost of
+	client ids, and of printing values. Fairness under load."
 add_tier ci realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
 	gives for a stall."
 add_tier kernels debug 900 "The cluster tests, hostile input and the lock ioctls on the debug
@@ -101,7 +101,9 @@ tier_selftests() { checked_selftests "$interface_parts hostile teardown"; }
 tier_realtime() { selftests stock full 1500 "$realtime_parts"; }
 tier_protocol() { in_guest stock full 1500 "$protocol_parts" --virtual-time; }
 tier_storage() { in_guest stock full 1500 "$storage_parts" --virtual-time; }
-tier_timing() { in_guest stock full 1500 "delay priority memory $timing_parts costs" --virtual-time; }
+tier_timing() {
+	in_guest stock full 1500 "delay priority memory $timing_parts costs fairness" --virtual-time
+}
 tier_guards() { in_guest stock full 1500 "$guard_parts" --virtual-time; }
 tier_enroll() { in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" --virtual-time; }
 tier_inherit() { in_guest stock full 900 enroll-inherit --virtual-time; }
