@@ -97,9 +97,9 @@ def guest_options(module: pathlib.Path, others: Files,
         TESTS / "selftests": "/selftests",
         pathlib.Path("/sbin/mke2fs"): "/bench/mke2fs",
     }
-    # A released module, given with --module, has no locks.
-    if (module / "paxos_lock.ko").exists():
-        files[module / "paxos_lock.ko"] = "/paxos_lock.ko"
+    # A released module, given with --module, may lack these.
+    files |= {module / name: f"/{name}" for name in ("paxos_lock.ko", "paxos_rivals.ko")
+              if (module / name).exists()}
     return {"kernel": "stock", "virtual_time": True, "apic_timer": True, "cuts": False,
             "disks": ["16M"], "memory_mb": MEMORY_MB, "append": APPEND,
             "files": [f"{os.fspath(source)}:{target}" for source, target in files.items()],

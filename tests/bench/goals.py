@@ -81,6 +81,12 @@ SCENARIOS = {
     "stream": {"paxos": 3},
     "stream-memory": {"paxos": 1},
     "stream-cost": {"paxos": 3, "nats": 3},
+    "stream-clients": {"paxos": 3},
+    "print": {"paxos": 3},
+    "busy": {"paxos": 2},
+    "busy-large": {"paxos": 2},
+    "busy-kinds": {"paxos": 1},
+    "busy-members": {"paxos": 1},
     "trim": {"paxos": 1},
     "snapshot": {"paxos": 1, "etcd": 1},
     "restart": {"paxos": 1},
@@ -329,6 +335,24 @@ def over_nats(view: View, case: str, setting: str) -> Series:
     return view(case, "each_us") / theirs
 
 
+def longest(view: View, *cases: str) -> Series:
+    """The samples are different callers and hosts, and not only repetitions."""
+    return Series([max(ms for case in cases for ms in view(case, "ms").values) / 1000])
+
+
+def shares(view: View, case: str) -> Series:
+    """A stream without any line counts as having one."""
+    return Series([most / max(least, 1) for most, least in
+                   zip(view(case, "most").values, view(case, "least").values)])
+
+
+def busy(scenario: str, case: str, what: str) -> list[Row]:
+    return [Row(scenario, f"{what}: lines per second", lambda v: v(case, "per_s")),
+            Row(scenario, "Their best / worst stream", lambda v: shares(v, case)),
+            Row(scenario, "Longest wait of a single value beside them, s",
+                lambda v: longest(v, f"{case}, value"))]
+
+
 def over_etcdctl(view: View, case: str) -> Series:
     return etcd_beside(view, "locks")(case, "ms") / view(case, "ms")
 
@@ -435,6 +459,34 @@ ROWS = [
         lambda v: over_nats(v, "encrypted, ordered", "plain"), at_most=0.333),
     Row("stream-cost", "The same without a key / NATS without TLS",
         lambda v: over_nats(v, "plain, ordered", "plain"), at_most=0.333),
+    Row("stream-clients", "Instructions per line with `--client`, after 500 other ids / without it",
+        lambda v: v.ratio("client", "ordered", "each_us"), at_most=1.05),
+    Row("print", "Thousand instructions for `learn --raw` of a value of 200 bytes",
+        lambda v: v("raw", "each_us")),
+    Row("print", "Cost of `learn` as text / that", lambda v: v.ratio("text", "raw", "each_us"), at_most=2.7),
+    Row("print", "Cost of `learn --json` / that", lambda v: v.ratio("json", "raw", "each_us"), at_most=3.5),
+    Row("busy", "Longest wait of any member's value beside 12 streams, also after a transfer, s",
+        lambda v: longest(v, "12 streams, value", "transferred, value"), at_most=0.5),
+    Row("busy", "Lines per second of those streams", lambda v: v("12 streams", "per_s")),
+    Row("busy", "The same / six streams", lambda v: v.ratio("12 streams", "6 streams"), at_least=0.9),
+    Row("busy", "Their slots without a line, %", lambda v: v("12 streams", "wasted_percent"), at_most=0.99),
+    Row("busy", "Their best / worst stream", lambda v: shares(v, "12 streams"), at_most=1.5),
+    Row("busy-large", "Longest wait of a kernel caller or a single value beside 32 KiB streams on its host, s",
+        lambda v: longest(v, "kernel_value", "single_value", "quiet_stream"), at_most=1),
+    Row("busy-large", "The same for a change of the members, s",
+        lambda v: longest(v, "member_change"), at_most=2),
+    Row("busy-large", "Best / worst of three such streams, one on each host", lambda v: shares(v, "each host")),
+    *busy("busy-kinds", "leader", "Three streams on each of five voters"),
+    Row("busy-kinds", "The leader's share of those lines", lambda v: v("leader", "first_host")),
+    *busy("busy-kinds", "basic", "Mode basic, a stream on each of four voters"),
+    *busy("busy-kinds", "learners", "Three streams on each of two followers and two learners"),
+    *busy("busy-kinds", "key", "The 12 streams of `busy` with a key"),
+    Row("busy-kinds", "Median commit of libpaxos beside 12 streams, busy follower, ms",
+        lambda v: v("libpaxos", "p50_ms")),
+    Row("busy-kinds", "Taking and releasing a lock beside 32 KiB streams, s", lambda v: longest(v, "lock")),
+    Row("busy-members", "31 members, one stream on a learner: lines per second",
+        lambda v: v("one", "per_s")),
+    *busy("busy-members", "all", "A stream on each of the 31 members"),
     Row("trim", "Longest commit across an automatic trim, journal of 64 MiB, ms",
         lambda v: v("64 MiB", "max_ms"), at_most=50),
     Row("trim", "The same without a key", lambda v: v("64 MiB, no key", "max_ms"), at_most=50),

@@ -9,7 +9,7 @@
 cd /selftests || exit
 . ./lib.sh
 for file in paxos peers links cost failover loss slow unfit host library machine locks far disk \
-	scale bystanders ordinary stream; do
+	scale bystanders ordinary stream contention; do
 	# shellcheck disable=SC1090 # checked separately
 	. "/bench/$file.sh"
 done

@@ -174,3 +174,42 @@ scenario_stream_cost() {
 	"${system}_stream_costs" encrypted
 	"${system}_stream_costs" plain
 }
+
+# The table of client ids is nearly full, as it is after many runs with a new id each.
+scenario_stream_clients() {
+	local producer i
+	begin_stream $((2 * repetitions * stream_lines)) 0
+	perfect_links
+	for i in {1..500}; do echo "propose kv --client $((100000 + i)) --seq 1 x"; done |
+		px "$leader" -B - >/dev/null
+	for producer in ordered client; do
+		repeat line_cost $producer $stream_lines checked thousand_instructions $producer "$leader"
+	done
+	end
+}
+
+print_values() { # first slot, count, raw|text|json
+	local format=("--$3") began=${EPOCHREALTIME/./}
+	[ "$3" != text ] || format=()
+	px 1 learn kv --from "$1" --count "$2" "${format[@]}" >/tmp/printed
+	echo "{\"per_s\":$(($2 * 1000000 / (${EPOCHREALTIME/./} - began)))}" | record "$3"
+	is "$2" grep -c note /tmp/printed >/dev/null
+}
+
+# The values have quotes, which JSON escapes.  Later values push them out of the node's memory.
+scenario_print() {
+	local first format count=4000
+	security=--insecure
+	begin 24M 1
+	px 1 -t 60 upgrade finalize kv >/dev/null
+	first=$(($(chosen 1) + 1))
+	awk -v count=$count 'BEGIN {
+		while (i++ < count) printf "%08d {\"user\":\"u%d\",\"note\":\"%0170d\"}\n", i, i % 97, 0
+	}' >/tmp/printed
+	px 1 propose kv --lines </tmp/printed >/dev/null
+	generate 1 -d 256 -s 16 -n 1100 >/dev/null
+	for format in raw text json; do
+		repeat print_values $first $count $format
+	done
+	end
+}
