@@ -90,15 +90,34 @@ busy_kind() { # case node...
 	end_contended
 }
 
-# The wrapper kills its command unless the lease of 5 s is renewed in time.
-lock_beside_streams() {
+# A lock group takes no other values, so it is a second group on the same hosts and links.
+start_lock_group() {
+	local node peer cluster
 	grep -q cgroup2 /proc/mounts || mount -t cgroup2 none /sys/fs/cgroup
 	[ -e /dev/paxos-lock ] || insmod /paxos_lock.ko
-	options=--locks begin_busy large 3
+	read -r cluster </proc/sys/kernel/random/uuid
+	for node in 1 2 3; do
+		{
+			echo "format /dev/ram$node --cluster $cluster --node $node --voters 1,2,3 --size 24M --force"
+			echo "group add locks --device /dev/ram$node --listen 10.1.0.$node:7401 --locks $security"
+			for peer in 1 2 3; do
+				[ $peer = $node ] || echo "peer add locks $peer 10.1.0.$peer:7401"
+			done
+		} | px $node -B - >/dev/null
+	done
+	px 2 -t 30 lock locks name -- true
+}
+
+# The wrapper kills its command unless the lease of 5 s is renewed in time.
+lock_beside_streams() {
+	local node
+	begin_busy large 3
+	start_lock_group
 	start_streams 1 2 2 2 3
 	sleep 0.4
-	record_wait lock px 2 lock kv name -- true
-	wait_ms px 2 lock kv name -- sleep 8 >/dev/null
+	record_wait lock px 2 lock locks name -- true
+	wait_ms px 2 lock locks name -- sleep 8 >/dev/null
+	for node in 1 2 3; do px $node down locks >/dev/null; done
 	end_contended
 }
 
@@ -118,7 +137,11 @@ scenario_busy_kinds() {
 	begin_busy small 5
 	busy_kind leader 1 1 1 "${twelve_streams[@]}"
 	options="--mode basic" begin_busy small 5
-	busy_kind basic 1 2 3 4
+	start_streams 1 2 3 4
+	sleep 0.4
+	repeat record_shares basic 3
+	record_values basic 1 2 5
+	end_contended
 	begin_busy small 3 5
 	options="--retain 20000" members=5 add_learners 32M
 	busy_kind learners "${twelve_streams[@]}"
@@ -135,7 +158,7 @@ scenario_busy_members() {
 	netem $members delay 40ms limit 10000
 	start_streams $members
 	sleep 1
-	repeat record_shares one 2
+	repeat record_shares one 6
 	start_streams $(seq $((members - 1)))
 	sleep 2
 	repeat record_shares all 2

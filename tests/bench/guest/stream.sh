@@ -189,10 +189,11 @@ scenario_stream_clients() {
 }
 
 print_values() { # first slot, count, raw|text|json
-	local format=("--$3") began=${EPOCHREALTIME/./}
+	local us format=("--$3") began=${EPOCHREALTIME/./}
 	[ "$3" != text ] || format=()
 	px 1 learn kv --from "$1" --count "$2" "${format[@]}" >/tmp/printed
-	echo "{\"per_s\":$(($2 * 1000000 / (${EPOCHREALTIME/./} - began)))}" | record "$3"
+	us=$((${EPOCHREALTIME/./} - began))
+	echo "{\"per_s\":$(($2 * 1000000 / us))}" | record "$3"
 	is "$2" grep -c note /tmp/printed >/dev/null
 }
 
