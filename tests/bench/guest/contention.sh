@@ -136,17 +136,22 @@ scenario_busy_kinds() {
 	security=--insecure
 	begin_busy small 5
 	busy_kind leader 1 1 1 "${twelve_streams[@]}"
-	options="--mode basic" begin_busy small 5
-	start_streams 1 2 3 4
-	sleep 0.4
-	repeat record_shares basic 3
-	record_values basic 1 2 5
-	end_contended
 	begin_busy small 3 5
 	options="--retain 20000" members=5 add_learners 32M
 	busy_kind learners "${twelve_streams[@]}"
 	library_beside_streams
 	lock_beside_streams
+}
+
+# The shares vary, so the window is longer, and the group retains more.
+scenario_busy_basic() {
+	security=--insecure disks=/dev/nullb
+	options="--mode basic --retain 60000" begin_contended small 5
+	start_streams 1 2 3 4
+	sleep 0.4
+	repeat record_shares basic 3
+	record_values basic 1 2 5
+	end_contended
 }
 
 # At an RTT of 80 ms, the round trips limit the rate, and not the one CPU.
