@@ -146,7 +146,7 @@ scenario_busy_kinds() {
 # The shares vary, so the window is longer, and the group retains more.
 scenario_busy_basic() {
 	security=--insecure disks=/dev/nullb
-	options="--mode basic --retain 60000" begin_contended small 5
+	journal=128M options="--mode basic --retain 60000" begin_contended small 5
 	start_streams 1 2 3 4
 	sleep 0.4
 	repeat record_shares basic 3
