@@ -11,7 +11,7 @@
 #	kernel.sh stock-bullseye, stock-trixie, stock-trixie-backports, stock-sid
 #				the cloud kernel of that release; its headers and toolchain
 #				are in a chroot (see chroot.sh)
-#	kernel.sh debug		built from linux-source with debug-kernel.config
+#	kernel.sh debug		built from linux-source with debug-kernel.config; keeps its tree
 #	kernel.sh kcsan		the same with kcsan-kernel.config, for KCSAN and gcov in modules
 #	kernel.sh clang		only headers: those of linux-source, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
@@ -159,7 +159,8 @@ make_built() { # final, debug|kcsan, make's arguments...
 
 	say "building the $2 kernel: this takes 10 to 20 minutes on two cores, and is then cached"
 	mkdir "$tree" "$work/out"
-	tar -xf "$tarball" -C "$tree" --strip-components=1
+	tar -xf "$tarball" -C "$tree" --strip-components=1 \
+		--exclude='*/drivers/'{gpu,media,staging}'/*.[ch]'
 	options_of "$2" >"$config"
 	{
 		make -C "$tree" tinyconfig
@@ -180,12 +181,14 @@ make_built() { # final, debug|kcsan, make's arguments...
 	copy_headers "$tree" "$work/out/build"
 	cp "$tree/.config" "$work/out/config"
 	write_env "$work/out" "$1/vmlinuz" "$release" "$1/lib/modules/$release" "$1/build"
+	# tests/system/built-in links the tree again, with paxos.ko in it.
+	[ "$2" != debug ] || mv "$tree" "$work/out/linux"
 }
 
 built() { # debug|kcsan, make's arguments...
 	local key
 	key=$({ options_of "$1"; echo "$@"; source_version; } | sha256sum)
-	cached "$1-${key:0:16}" make_built "$@"
+	cached "$1-kernel-${key:0:16}" make_built "$@"
 }
 
 # The stock kernel's options and symbols, which suffice to build a module but not to load it.
