@@ -200,6 +200,10 @@ def uapi_enum(node: Node, entries: list[Node]) -> Lines:
     yield from comment(f"enum {name} - {node['doc']}")
     for entry in entries:
         yield from comment(f"@{enumerator(node, entry)}: {entry['doc']}")
+    # kernel-doc requires every enumerator, and that of Linux 6.1 ignores "private:" in an enum.
+    if "value-start" not in node:
+        yield f" * @{prefix}UNSPEC: unused\n * @__{prefix}MAX: internal"
+        yield f" * @{prefix}MAX: the highest number"
     yield f" */\nenum {name} {{"
     if "value-start" in node:
         for number, entry in enumerate(entries, node["value-start"]):
