@@ -66,7 +66,7 @@ void paxos_group_put(struct paxos_group *group)
 /**
  * paxos_group_pin - keep a group from being deleted
  * @group: the group; a reference is held until paxos_group_unpin()
- * @user: describes the caller; owned by paxos.ko until paxos_group_unpin()
+ * @user: describes the caller.  Its address identifies the pin until paxos_group_unpin()
  *
  * While a group is pinned, `group del` fails with a message that names a user.  The exit of the
  * group's network namespace still stops the group, and calls then fail with -ESHUTDOWN.
@@ -75,33 +75,20 @@ void paxos_group_put(struct paxos_group *group)
  * struct paxos_user.
  *
  * Context: process; may sleep.
- * Return: 0; -EINVAL: @user has no name; -ESHUTDOWN: the group was deleted.  With @user->exclusive:
- * -EOPNOTSUPP: the group was not added as exclusive; -EBUSY: it has an exclusive pin already.
+ * Return: 0; -EINVAL: @user has no name; -ENOMEM; -ESHUTDOWN: the group was deleted.  With
+ * @user->exclusive: -EOPNOTSUPP: the group was not added as exclusive; -EBUSY: it has an exclusive
+ * pin already.
  */
 int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 {
-	struct paxos_pins *pins = &group->pins;
-	int err = 0;
+	int err;
 
 	might_sleep();
 	if (!user->name || !*user->name)
 		return -EINVAL;
 	if (user->exclusive && !paxos_group_has_owner(group))
 		return -EOPNOTSUPP;
-	spin_lock(&pins->lock);
-	if (pins->closed) {
-		err = -ESHUTDOWN;
-	} else if (user->exclusive && pins->owner) {
-		err = -EBUSY;
-	} else {
-		kref_get(&group->refs);
-		list_add_tail(&user->node, &pins->users);
-		if (user->storage)
-			WRITE_ONCE(pins->storage, true);
-		if (user->exclusive)
-			pins->owner = user;
-	}
-	spin_unlock(&pins->lock);
+	err = paxos_pins_add(group, user);
 	if (!err && user->storage) {
 		mutex_lock(&group->lock);
 		paxos_socket_use_reserves(&group->transmit.socket);
@@ -114,22 +101,15 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 
 /**
  * paxos_group_unpin - remove a pin from a group
- * @group: the group
- * @user: the argument of a successful paxos_group_pin()
+ * @group: the group, or NULL
+ * @user: as given to paxos_group_pin(); nothing happens if it has no pin on @group
  *
  * Context: process; may sleep.
  */
 void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user)
 {
-	struct paxos_pins *pins = &group->pins;
-
 	might_sleep();
-	spin_lock(&pins->lock);
-	list_del(&user->node);
-	if (pins->owner == user)
-		pins->owner = NULL;
-	spin_unlock(&pins->lock);
-	paxos_group_drop(group);
+	paxos_pins_remove(group, user);
 }
 
 /**
@@ -540,7 +520,8 @@ static int submit_and_wait(struct paxos_call *call, u64 *slot)
  * @timeout: in jiffies; 0 means the default of ten seconds
  * @slot: on success, set to the slot that the value was chosen in; may be NULL
  *
- * Context: process; sleeps, and a fatal signal ends the wait.  Not from a paxos_done_fn.
+ * Context: process; sleeps, and a fatal signal ends the wait.
+ * Not from a paxos_done_fn, nor from a freezable thread or work item.
  * Return: 0; -EINVAL, -EMSGSIZE, -ENOMEM, -ENOBUFS, -EPERM as for paxos_propose_async();
  * -ETIMEDOUT, -EINTR (killed), -EIO (this node was suspended) or -ESHUTDOWN (the group was
  * deleted): the outcome is unknown; -EHOSTUNREACH: the proposal was withdrawn before it left this
@@ -570,7 +551,8 @@ int paxos_propose(struct paxos_group *group, const void *value, size_t length,
  *	at or below S, as is every acknowledged proposal.  A state machine that has applied the log
  *	through S is therefore up to date
  *
- * Context: process; sleeps, and a fatal signal ends the wait.  Not from a paxos_done_fn.
+ * Context: process; sleeps, and a fatal signal ends the wait.
+ * Not from a paxos_done_fn, nor from a freezable thread or work item.
  * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -EINTR;
  * -EHOSTUNREACH: no majority confirmed the barrier in time.
  */
@@ -599,7 +581,7 @@ static int run_command(struct paxos_group *group, enum paxos_kind kind, u64 slot
  * @slot: the new trim point; the state machine must have a durable snapshot through this slot
  *
  * Context: process; sleeps until the trim point is durable, and a fatal signal ends the wait.
- * Not from a paxos_done_fn.
+ * Not from a paxos_done_fn, nor from a freezable thread or work item.
  * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN, -EPERM as for paxos_propose_async(); -EINTR;
  * -ETIMEDOUT; -ERANGE: this node has not delivered @slot yet; -ENOSPC: the journal is full, and
  * this trim would free too little; -EUCLEAN: a slot at or below @slot is corrupt; -EIO: the disk
@@ -616,7 +598,8 @@ int paxos_trim(struct paxos_group *group, u64 slot)
  * @slot: the last slot that the snapshot covers; learning resumes after it
  *
  * Context: process; sleeps until the membership and deduplication table for @slot has been fetched
- * from a peer and is durable.  A fatal signal ends the wait.  Not from a paxos_done_fn.
+ * from a peer and is durable.  A fatal signal ends the wait.
+ * Not from a paxos_done_fn, nor from a freezable thread or work item.
  * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN, -EPERM as for paxos_propose_async(); -EINTR; -EINVAL:
  * @slot is 0 or too large; -ERANGE: no reachable peer knows @slot to be chosen; -ESTALE: @slot is
  * below every peer's trim point; -EHOSTUNREACH: no peer replies; -ETIMEDOUT; -EIO: the disk failed.
@@ -657,7 +640,7 @@ static int change_claim(struct paxos_group *group, enum paxos_kind kind, const c
  * paxos_snapshot_installed(), and they do not move it.  A state machine's trims ignore it too.
  *
  * Context: process; sleeps until the claim is durable, and a fatal signal ends the wait.
- * Not from a paxos_done_fn.
+ * Not from a paxos_done_fn, nor from a freezable thread or work item.
  * Return: 0; -EINVAL; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -ENOSPC:
  * there are PAXOS_CLAIMS_MAX claims; -ETIMEDOUT, -EINTR or -EIO: the outcome is unknown.
  */

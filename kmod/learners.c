@@ -8,6 +8,9 @@
  *
  * A learner holds group->readers only during each read.  The teardown of a group therefore waits
  * for reads but not for callbacks, and the learner's next read fails with -ESHUTDOWN.
+ *
+ * A learner's @group is set from a successful start until it is stopped.  It leaves the list when
+ * it has ended, so that a caller who then frees it without stopping it only leaks the group.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -22,7 +25,7 @@
 #define SLOTS_PER_RUN	64u		/* maximum slots in one run of the work item */
 #define RETRY_DELAY	(HZ / 20)	/* delay before a slot is retried after -EAGAIN */
 
-/* Keeps paxos_learn_resume() from queuing a learner that paxos_learn_stop() has cancelled. */
+/* Keeps paxos_learn_resume() from queuing a learner that is not started, or was cancelled. */
 static DEFINE_RAW_SPINLOCK(resume_lock);
 
 static void learn_work(struct work_struct *work);
@@ -141,6 +144,13 @@ static int learn_one(struct paxos_learner *learner)
 	return 1;
 }
 
+static void unlist(struct paxos_learner *learner)
+{
+	spin_lock(&learner->group->learners.lock);
+	list_del_init(&learner->node);
+	spin_unlock(&learner->group->learners.lock);
+}
+
 static void learn_work(struct work_struct *work)
 {
 	struct paxos_learner *learner = container_of(to_delayed_work(work), struct paxos_learner,
@@ -167,6 +177,7 @@ static void learn_work(struct work_struct *work)
 		else
 			pr_warn_ratelimited("group %s: learner %ps has stopped with error %d\n",
 					    learner->group->name, learner->ops->value, more);
+		unlist(learner);
 	}
 	paxos_memory_end(memory);
 }
@@ -181,13 +192,22 @@ static bool belongs_to(const void *object, const struct module *module)
 	       paxos_within(ops->stopped, module);
 }
 
-/* Return the next learner of @module after @learner, or the first one if that is NULL. */
-static struct paxos_learner *next_of(struct paxos_learners *learners, struct paxos_learner *learner,
-				     const struct module *module)
+/* On return, no callback is running or will run again, and @learner is in no list. */
+static void silence(struct paxos_learner *learner)
 {
+	unlist(learner);
+	raw_spin_lock_irq(&resume_lock);
+	WRITE_ONCE(learner->ended, true);
+	raw_spin_unlock_irq(&resume_lock);
+	cancel_delayed_work_sync(&learner->work);
+}
+
+static struct paxos_learner *first_of(struct paxos_learners *learners, const struct module *module)
+{
+	struct paxos_learner *learner;
+
 	spin_lock(&learners->lock);
-	learner = list_prepare_entry(learner, &learners->list, node);
-	list_for_each_entry_continue(learner, &learners->list, node)
+	list_for_each_entry(learner, &learners->list, node)
 		if (belongs_to(learner, module))
 			goto found;
 	learner = NULL;
@@ -196,33 +216,40 @@ found:
 	return learner;
 }
 
-/* End the callbacks of the learners of @module, which can no longer stop them itself. */
-void paxos_learners_silence(struct paxos_group *group, const struct module *module)
+/* End the callbacks of the learners of @module, and move these learners to @silenced. */
+void paxos_learners_silence(struct paxos_group *group, const struct module *module,
+			    struct list_head *silenced)
 {
-	struct paxos_learner *learner = NULL;
+	struct paxos_learner *learner;
 
-	while ((learner = next_of(&group->learners, learner, module))) {
-		WRITE_ONCE(learner->ended, true);
-		cancel_delayed_work_sync(&learner->work);
+	while ((learner = first_of(&group->learners, module))) {
+		silence(learner);
+		list_add(&learner->node, silenced);
 	}
 }
 
-/* Stop the learners of @module.  Return their number. */
-unsigned int paxos_learners_drop(struct paxos_group *group, const struct module *module)
+/* Stop the @silenced learners.  Return their number. */
+unsigned int paxos_learners_drop(struct list_head *silenced)
 {
-	struct paxos_learner *learner;
 	unsigned int count;
 
-	for (count = 0; (learner = next_of(&group->learners, NULL, module)); count++)
-		paxos_learn_stop(learner);
+	for (count = 0; !list_empty(silenced); count++)
+		paxos_learn_stop(list_first_entry(silenced, struct paxos_learner, node));
 	return count;
+}
+
+static void set_group(struct paxos_learner *learner, struct paxos_group *group)
+{
+	raw_spin_lock_irq(&resume_lock);
+	learner->group = group;
+	raw_spin_unlock_irq(&resume_lock);
 }
 
 /**
  * paxos_learn_start - follow the log of a group
  * @group: the group; a reference is held until paxos_learn_stop()
  * @from: the first slot to learn; at least 1
- * @learner: has @ops and @ctx set; owned by paxos.ko until paxos_learn_stop() returns
+ * @learner: not running, and has @ops and @ctx set; owned by paxos.ko until paxos_learn_stop()
  *
  * Context: process.
  * Return: 0; -EINVAL: @from is 0, or there is no value(); -ESHUTDOWN: the group was deleted;
@@ -233,10 +260,10 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	struct paxos_learners *learners = &group->learners;
 	int err = 0;
 
+	set_group(learner, NULL);
 	if (!from || !learner->ops || !learner->ops->value)
 		return -EINVAL;
 	INIT_DELAYED_WORK(&learner->work, learn_work);
-	learner->group = group;
 	learner->queue = READ_ONCE(group->pins.storage) ? paxos_storage_workqueue :
 							  paxos_workqueue;
 	learner->next = from;
@@ -248,6 +275,7 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 		err = -ENODEV;
 	} else {
 		kref_get(&group->refs);
+		set_group(learner, group);
 		list_add_tail(&learner->node, &learners->list);
 		wake_learner(learner);
 	}
@@ -257,7 +285,7 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 
 /**
  * paxos_learn_resume - immediately retry a slot that a learner deferred with -EAGAIN
- * @learner: a learner that was started; nothing happens if it has been stopped
+ * @learner: a learner; nothing happens unless it is running
  *
  * Context: any.
  */
@@ -266,30 +294,28 @@ void paxos_learn_resume(struct paxos_learner *learner)
 	unsigned long flags;
 
 	raw_spin_lock_irqsave(&resume_lock, flags);
-	if (!READ_ONCE(learner->ended))
+	if (learner->group && !READ_ONCE(learner->ended))
 		wake_learner(learner);
 	raw_spin_unlock_irqrestore(&resume_lock, flags);
 }
 
 /**
  * paxos_learn_stop - stop a learner
- * @learner: a learner that was started; this is needed even after its stopped() callback
+ * @learner: a learner, or NULL; this is needed even after its stopped() callback
  *
- * On return, none of the learner's callbacks is running or will run again.
+ * On return, none of the learner's callbacks is running or will run again.  This waits for a read
+ * of the journal that the learner has begun, so it hangs while the disk does.
  *
  * Context: process; sleeps.  Not from a callback of any learner, nor from a paxos_done_fn, for
  * which a callback may be waiting.
  */
 void paxos_learn_stop(struct paxos_learner *learner)
 {
-	struct paxos_group *group = learner->group;
+	struct paxos_group *group = learner ? learner->group : NULL;
 
-	spin_lock(&group->learners.lock);
-	list_del(&learner->node);
-	spin_unlock(&group->learners.lock);
-	raw_spin_lock_irq(&resume_lock);
-	WRITE_ONCE(learner->ended, true);
-	raw_spin_unlock_irq(&resume_lock);
-	cancel_delayed_work_sync(&learner->work);
+	if (!group)
+		return;
+	silence(learner);
+	set_group(learner, NULL);
 	paxos_group_drop(group);
 }

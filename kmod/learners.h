@@ -22,8 +22,9 @@ struct paxos_learners {
 void paxos_learners_init(struct paxos_learners *learners);
 void paxos_learners_wake(struct paxos_group *group);
 void paxos_learners_close(struct paxos_group *group);
-void paxos_learners_silence(struct paxos_group *group, const struct module *module);
-unsigned int paxos_learners_drop(struct paxos_group *group, const struct module *module);
+void paxos_learners_silence(struct paxos_group *group, const struct module *module,
+			    struct list_head *silenced);
+unsigned int paxos_learners_drop(struct list_head *silenced);
 int paxos_learners_read(struct paxos_group *group, u64 slot, struct paxos_chosen *chosen,
 			u64 *first);
 

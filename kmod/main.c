@@ -54,6 +54,8 @@ static void destroy_workqueues(void)
 		destroy_workqueue(paxos_diskwork_workqueue);
 	if (paxos_file_workqueue)
 		destroy_workqueue(paxos_file_workqueue);
+	/* Built-in callers remain after a failed initialization; see paxos_machine_open(). */
+	paxos_workqueue = NULL;
 }
 
 static int __init paxos_init(void)
@@ -110,14 +112,17 @@ static void __exit paxos_exit(void)
 {
 	paxos_nl_unregister();
 	paxos_unload_unregister();
+	paxos_machines_exit();
 	paxos_handover_unregister();
 	unregister_pernet_device(&net_operations);
 	destroy_workqueues();
 }
 
+/* If built in, this follows the drivers of random number generators, which it may wait for. */
 module_init(paxos_init);
 module_exit(paxos_exit);
 MODULE_ALIAS_GENL_FAMILY(PAXOS_GENL_NAME);
 MODULE_DESCRIPTION("Replicated log based on Multi-Paxos");
 MODULE_LICENSE("GPL");
+/* This also creates /sys/module/paxos if paxos.ko is built in; the shutdown unit looks for it. */
 MODULE_VERSION(PAXOS_VERSION);

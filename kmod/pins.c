@@ -6,20 +6,102 @@
  * deletion fails, or the group is closed first and the pin fails.  The exit of a network namespace
  * ignores pins.  All functions run in process context.
  *
+ * A pin is a copy of its struct paxos_user, which is never read again.  A user that forgets its pin
+ * and frees that structure therefore only leaks the pin.
+ *
  * A storage user writes back dirty pages through its group, so the whole write path may use the
  * memory reserves: threads and work items through paxos_memory_begin(), and the socket through
  * SOCK_MEMALLOC.  The memory in flight is bounded (README.md, "Sizes").
  */
+#include <linux/slab.h>
+
 #include "../include/linux/paxos.h"
 #include "extack.h"
 #include "group.h"
 #include "pins.h"
 #include "unload.h"
 
+struct paxos_pin {
+	struct list_head node;
+	const void *user, *user_name;	/* only for comparisons */
+	char name[];
+};
+
 void paxos_pins_init(struct paxos_pins *pins)
 {
 	spin_lock_init(&pins->lock);
-	INIT_LIST_HEAD(&pins->users);
+	INIT_LIST_HEAD(&pins->list);
+}
+
+/* Pin @group for @user, and take a reference to it.  Returns 0 or -errno. */
+int paxos_pins_add(struct paxos_group *group, const struct paxos_user *user)
+{
+	size_t size = strnlen(user->name, PAXOS_MESSAGE_TEXT_MAX) + 1;
+	struct paxos_pins *pins = &group->pins;
+	struct paxos_pin *pin;
+	int err = 0;
+
+	pin = kmalloc(struct_size(pin, name, size), GFP_KERNEL);
+	if (!pin)
+		return -ENOMEM;
+	pin->user = user;
+	pin->user_name = user->name;
+	strscpy(pin->name, user->name, size);
+	spin_lock(&pins->lock);
+	if (pins->closed) {
+		err = -ESHUTDOWN;
+	} else if (user->exclusive && pins->owner) {
+		err = -EBUSY;
+	} else {
+		kref_get(&group->refs);
+		list_add_tail(&pin->node, &pins->list);
+		if (user->storage)
+			WRITE_ONCE(pins->storage, true);
+		if (user->exclusive)
+			pins->owner = pin;
+	}
+	spin_unlock(&pins->lock);
+	if (err)
+		kfree(pin);
+	return err;
+}
+
+/* Remove the pins that @selects, and return their number.  The caller holds a reference. */
+static unsigned int remove_pins(struct paxos_group *group, const void *key,
+				bool (*selects)(const struct paxos_pin *pin, const void *key))
+{
+	struct paxos_pins *pins = &group->pins;
+	struct paxos_pin *pin, *next;
+	unsigned int count = 0;
+
+	spin_lock(&pins->lock);
+	list_for_each_entry_safe(pin, next, &pins->list, node) {
+		if (!selects(pin, key))
+			continue;
+		list_del(&pin->node);
+		if (pins->owner == pin)
+			pins->owner = NULL;
+		kfree(pin);
+		paxos_group_drop(group);
+		count++;
+	}
+	spin_unlock(&pins->lock);
+	return count;
+}
+
+static bool is_of_user(const struct paxos_pin *pin, const void *user)
+{
+	return pin->user == user;
+}
+
+/* Remove the pin of @user, if it has one.  Otherwise @group may be NULL, or may have been freed. */
+void paxos_pins_remove(struct paxos_group *group, const struct paxos_user *user)
+{
+	struct paxos_group *other = NULL;
+
+	while ((other = paxos_group_next(other)))
+		if (other == group)
+			remove_pins(other, user, is_of_user);
 }
 
 /*
@@ -29,16 +111,16 @@ void paxos_pins_init(struct paxos_pins *pins)
 int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 		     struct netlink_ext_ack *extack)
 {
-	const struct paxos_user *user;
+	const struct paxos_pin *pin;
 	int err = 0;
 
 	spin_lock(&pins->lock);
-	user = list_first_entry_or_null(&pins->users, struct paxos_user, node);
-	if (user) {
-		paxos_extack(extack, attr, "in use by %s; stop it first", user->name);
+	pin = list_first_entry_or_null(&pins->list, struct paxos_pin, node);
+	if (pin) {
+		paxos_extack(extack, attr, "in use by %s; stop it first", pin->name);
 		err = -EBUSY;
 	}
-	pins->closed = !user;
+	pins->closed = !pin;
 	spin_unlock(&pins->lock);
 	return err;
 }
@@ -64,27 +146,13 @@ bool paxos_pins_owner(struct paxos_pins *pins, char *name, size_t size)
 	return owned;
 }
 
-static struct paxos_user *first_pin_of(struct paxos_pins *pins, const struct module *module)
+static bool is_of_module(const struct paxos_pin *pin, const void *module)
 {
-	struct paxos_user *user;
-
-	spin_lock(&pins->lock);
-	list_for_each_entry(user, &pins->users, node)
-		if (paxos_within(user, module) || paxos_within(user->name, module))
-			goto found;
-	user = NULL;
-found:
-	spin_unlock(&pins->lock);
-	return user;
+	return paxos_within(pin->user, module) || paxos_within(pin->user_name, module);
 }
 
-/* Remove the pins that refer to the memory of @module.  Return their number. */
+/* Remove the pins whose user is in the memory of @module.  Return their number. */
 unsigned int paxos_pins_drop(struct paxos_group *group, const struct module *module)
 {
-	struct paxos_user *user;
-	unsigned int count;
-
-	for (count = 0; (user = first_pin_of(&group->pins, module)); count++)
-		paxos_group_unpin(group, user);
-	return count;
+	return remove_pins(group, module, is_of_module);
 }

@@ -11,12 +11,13 @@ struct module;
 struct netlink_ext_ack;
 struct nlattr;
 struct paxos_group;
+struct paxos_pin;
 struct paxos_user;
 
 struct paxos_pins {
 	spinlock_t lock;		/* protects the rest */
-	struct list_head users;		/* of struct paxos_user */
-	const struct paxos_user *owner;	/* the exclusive user, or NULL */
+	struct list_head list;		/* of struct paxos_pin */
+	const struct paxos_pin *owner;	/* the exclusive pin, or NULL */
 	bool closed;			/* the group is being deleted: refuse new pins */
 	/* Set by the first storage user, and never cleared.  Also read without the lock. */
 	bool storage;
@@ -41,6 +42,8 @@ static inline void paxos_memory_end(unsigned long before)
 }
 
 void paxos_pins_init(struct paxos_pins *pins);
+int paxos_pins_add(struct paxos_group *group, const struct paxos_user *user);
+void paxos_pins_remove(struct paxos_group *group, const struct paxos_user *user);
 int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 		     struct netlink_ext_ack *extack);
 void paxos_pins_force_close(struct paxos_pins *pins);

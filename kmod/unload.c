@@ -8,7 +8,7 @@
  *
  * 1. Refuse new requests, learners and machines of the module.
  * 2. Silence its callbacks, and wait for those that are running.
- * 3. Release its objects.
+ * 3. Release its objects.  A library that holds them for the module may release them again.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -48,21 +48,21 @@ bool paxos_unloading(bool (*belongs_to)(const void *object, const struct module 
 
 static void remove_leftovers(const struct module *module)
 {
-	unsigned int requests = 0, learners = 0, machines, pins = 0;
+	unsigned int requests = 0, learners, machines, pins = 0;
 	struct paxos_group *group = NULL;
+	LIST_HEAD(silenced);
 
 	/* A machine's callback may stop a learner, and either kind may wait for a request. */
 	paxos_machines_silence(module);
 	while ((group = paxos_group_next(group)))
-		paxos_learners_silence(group, module);
+		paxos_learners_silence(group, module, &silenced);
 	while ((group = paxos_group_next(group)))
 		requests += paxos_calls_drop(group, module);
 
 	machines = paxos_machines_drop(module);
-	while ((group = paxos_group_next(group))) {
-		learners += paxos_learners_drop(group, module);
+	learners = paxos_learners_drop(&silenced);
+	while ((group = paxos_group_next(group)))
 		pins += paxos_pins_drop(group, module);
-	}
 	if (requests || learners || machines || pins)
 		pr_warn("removed what module %s left behind: requests %u, learners %u, machines %u, pins %u\n",
 			module->name, requests, learners, machines, pins);

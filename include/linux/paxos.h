@@ -4,9 +4,20 @@
  * definition in kmod/api.c, kmod/calls.c and kmod/learners.c.
  *
  * A module must stop its learners, cancel its requests and remove its pins, both in its exit
- * function and when its init fails.  paxos.ko removes any that are left before the module is freed,
- * and logs a warning.  It makes no further callback then, but until then a callback may run and use
- * data that the module has already freed.  It finds only pins that are static or have static names.
+ * function and when its init fails.
+ *
+ * Releasing is always safe.  paxos_learn_stop(), paxos_machine_close(), paxos_cancel(),
+ * paxos_group_unpin() and paxos_group_put() do nothing for an object that is NULL or zeroed, whose
+ * start has failed, or that paxos.ko has removed as a leftover.  One function can therefore clean
+ * up after any step of an initialization.  Calls on one object must not overlap with its release.
+ *
+ * paxos.ko removes a module's leftovers before the module is freed, and logs a warning.  Until
+ * then a callback may run and use data that the module has already freed.  This finds only pins
+ * that are static or have static names.  It cannot cover a running learner whose memory was freed:
+ * that crashes the kernel, so stop the learner first.
+ *
+ * The groups' threads enforce the timeouts, and are frozen first when the host sleeps.  A freezable
+ * thread or work item must therefore not wait for a request, or it aborts the sleep.
  */
 #ifndef _LINUX_PAXOS_H
 #define _LINUX_PAXOS_H
@@ -26,6 +37,10 @@ struct paxos_group;
  * A flag in a client's sequence number.  The value is then delivered only after that of the
  * previous number, so the client's values are in the log in order and without a gap.  Set it in
  * each of them, number them 1, 2, 3 and so on, and submit them in that order.
+ *
+ * Values are not compared, so take a new random client id whenever you begin at 1, as after a
+ * reload of your module.  With the old id, new values count as retries: they are reported as
+ * chosen, and are not in the log.
  */
 #define PAXOS_ORDERED	BIT_ULL(63)
 
@@ -171,7 +186,7 @@ struct paxos_user {
 	bool storage;
 	bool exclusive;
 	/* private: */
-	struct list_head node;
+	struct list_head node;		/* unused; the symbol versions depend on it */
 };
 
 struct paxos_group *paxos_group_get(struct net *net, const char *name);

@@ -5,7 +5,8 @@
  * the kernel-doc at each definition in kmod/machine/api.c.
  *
  * A module must close its machines, both in its exit function and when its init fails.  paxos.ko
- * closes any that are left before the module is freed, and logs a warning.
+ * stops any that are left before the module is freed, and logs a warning.  <linux/paxos.h> has the
+ * rule for releasing.
  */
 #ifndef _LINUX_PAXOS_MACHINE_H
 #define _LINUX_PAXOS_MACHINE_H

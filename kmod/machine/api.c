@@ -12,7 +12,9 @@
 #include "driver.h"
 
 static DEFINE_HASHTABLE(machines, 8);
-static DEFINE_SPINLOCK(machines_lock);
+/* Machines that a module has left behind.  A library may still close them for that module. */
+static HLIST_HEAD(leftovers);
+static DEFINE_SPINLOCK(machines_lock);	/* protects both */
 
 static struct paxos_machine *find_machine(struct net *net, const char *name)
 {
@@ -102,17 +104,37 @@ void paxos_machines_silence(const struct module *module)
 	}
 }
 
-/* Close the machines of @module.  Return their number. */
+/* Keep only what a call on the silenced @machine needs, because it may never be closed. */
+static void keep_leftover(struct paxos_machine *machine)
+{
+	spin_lock(&machines_lock);
+	hash_del(&machine->by_net);
+	hlist_add_head(&machine->by_net, &leftovers);
+	spin_unlock(&machines_lock);
+	mutex_lock(&machine->mutex);
+	vfree(machine->sm.shared.ring);
+	machine->sm.shared.ring = NULL;
+	mutex_unlock(&machine->mutex);
+}
+
+/* Remove the machines of @module, which are silenced.  Return their number. */
 unsigned int paxos_machines_drop(const struct module *module)
 {
 	struct paxos_machine *machine;
 	unsigned int count;
 
 	for (count = 0; (machine = get_machine_of(module, true)); count++) {
-		paxos_machine_close(machine);
+		keep_leftover(machine);
 		paxos_driver_put(machine);
 	}
 	return count;
+}
+
+/* paxos.ko is being unloaded, so no caller is left that could close a leftover. */
+void paxos_machines_exit(void)
+{
+	while (!hlist_empty(&leftovers))
+		paxos_machine_close(hlist_entry(leftovers.first, struct paxos_machine, by_net));
 }
 
 static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, void *ctx)
@@ -147,12 +169,13 @@ static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, 
  * @ctx: passed to each callback.  Its state must be the initial one, which is equal on all hosts
  *
  * The group need not exist.  The machine attaches whenever it runs, and keeps its state and its
- * queue in between.  Callbacks may run before this returns.
+ * queue in between.  Callbacks may run before this returns.  Its buffers are allocated at once, so
+ * open a machine on demand, and not for every network namespace.
  *
  * Context: process, including pernet operations and notifiers under RTNL; may sleep.
  * Return: the machine, or an ERR_PTR(): -EINVAL: @group is not a valid name, or @ops is incomplete;
  * -EFBIG: @ops->state_max is too large; -EBUSY: the group has a machine; -ENOMEM; -ENODEV: the
- * caller's module has failed to load, or has exited.
+ * caller's module has failed to load or has exited, or the built-in paxos.ko is not initialized.
  */
 struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
 					 const struct paxos_machine_ops *ops, void *ctx)
@@ -165,6 +188,8 @@ struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
 		return ERR_PTR(-EINVAL);
 	if (ops->state_max > (ops->parse ? SM_PART_BYTES : PAXOS_STATE_BYTES_MAX))
 		return ERR_PTR(-EFBIG);
+	if (!paxos_workqueue)
+		return ERR_PTR(-ENODEV);
 	machine = alloc_machine(ops, ctx);
 	if (!machine)
 		return ERR_PTR(-ENOMEM);
@@ -244,7 +269,8 @@ static int sync_result(struct paxos_machine *machine, u64 ticket, u64 position)
  * read is linearizable.  It also contains all that this machine had queued.  Those stay queued
  * after an error, and must not be submitted again.
  *
- * Context: process; sleeps, and a fatal signal ends the wait.  Not from a callback.
+ * Context: process; sleeps, and a fatal signal ends the wait, but kthread_stop() does not.
+ * Not from a callback.
  * Return: 0; -ETIMEDOUT; -EINTR; -ECANCELED: the machine was closed meanwhile; -EDEADLK: called
  * from a callback; -EIO, -EOPNOTSUPP, -ESTALE or -EFBIG, as for paxos_machine_submit().
  */

@@ -212,7 +212,8 @@ static void take_answers(struct paxos_machine *machine)
 	list_splice_init(&machine->answered, &answered);
 	spin_unlock_irq(&machine->lock);
 	list_for_each_entry_safe(call, next, &answered, node) {
-		if (call->request.kind != PAXOS_KIND_CLAIM_SET)
+		/* A silenced machine may have no buffers. */
+		if (call->request.kind != PAXOS_KIND_CLAIM_SET && !machine->silenced)
 			sm_answer(&machine->sm, call->lane, call->request.error, call->request.slot,
 				  now_ms());
 		free_call(machine, call);

@@ -47,5 +47,6 @@ void paxos_machines_announce(struct net *net, const char *name);
 void paxos_machines_forget(struct net *net);
 void paxos_machines_silence(const struct module *module);
 unsigned int paxos_machines_drop(const struct module *module);
+void paxos_machines_exit(void);
 
 #endif /* _PAXOS_MACHINE_LINK_H */

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# Callers that fail to load or are unloaded (modules/paxos_unload.c), and the example that follows
-# a group through its restarts.
+# Callers that fail to load or are unloaded (modules/paxos_unload.c), releases of objects that are
+# not running (modules/paxos_release.c), and the example that follows a group through its restarts.
 
 unload_rounds=$(per_size 10 10 30 200)
 
@@ -60,6 +60,36 @@ learner_of_deleted_group() {
 		since_mark | grep -A 9 'stopped() returns' | grep 'left behind: .*learners 1'
 }
 
+# release STEP: see modules/paxos_release.c.
+release() { at 1 sh -c "echo $1 >/sys/module/paxos_release/parameters/step"; }
+releases() { mark_log && release "$1" && lacks FAILED since_mark; }
+
+bystander_goes() { insmod /paxos_release_client.ko && rmmod paxos_release_client; }
+
+# The library releases the objects in its own module notifier, after paxos.ko has removed them.
+library_releases() {
+	mark_log
+	at 1 insmod /paxos_release_client.ko register=1 && sleep 0.2 && rmmod paxos_release_client &&
+		was_logged 'paxos_release_client left behind: .*learners 1, machines 1, pins 1' &&
+		was_logged 'the library has released' && lacks FAILED since_mark
+}
+
+start_spare_group() {
+	paxosctl format "$(disk_of 5)" --cluster new --node 1 --voters 1 --force >/dev/null &&
+		px 1 group add spare --device "$(disk_of 5)" --listen 127.0.0.1:7402 --insecure
+}
+
+freed_pin() {
+	start_spare_group && releases forget-pin && bystander_goes &&
+		refuses 2 'in use by forgotten' px 1 group del spare && releases unpin &&
+		px 1 group del spare
+}
+
+ended_learner() {
+	start_spare_group && releases learn && px 1 group del spare && releases forget-learner &&
+		bystander_goes && releases restart
+}
+
 start_machine_group() {
 	paxosctl format "$(disk_of 4)" --cluster new --node 1 --voters 1 --force >/dev/null &&
 		px 1 group add sm --device "$(disk_of 4)" --listen 127.0.0.1:7401 --kernel machine \
@@ -103,6 +133,12 @@ ok "it resumes after a restart, and counts each value once" follows_restart
 ok "it refuses another log" refuses_other_log
 ok "start a group for a state machine" start_machine_group
 ok "a cancellation selects its requests, and needs no engine" cancel_checks
+ok "load the module that releases" insmod /paxos_release.ko
+ok "objects that never started can be released" releases unstarted
+ok "a library releases what paxos.ko has removed" library_releases
+ok "a freed pin crashes neither an unload nor a deletion" freed_pin
+ok "an ended learner is freed, and later fails to start again" ended_learner
+ok "unload that module" rmmod paxos_release
 unload_cases "with a quorum" 10000
 ok "stop the other nodes" eval 'stop_node 2 && stop_node 3'
 ok "the example is unloaded without a quorum" follower_leaves_alone
