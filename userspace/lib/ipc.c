@@ -98,22 +98,37 @@ err_free:
 	return NULL;
 }
 
-/* This lists all families, because a request by name would load a module that was just removed. */
-bool ipc_reconnect(struct ipc *ipc)
+/*
+ * Returns the id of the family, or 0.  This lists all families, because a request by name would
+ * load a module that was just removed.
+ */
+static int find_family(void)
 {
 	struct nl_sock *socket = open_socket();
 	struct genl_family *family = NULL;
 	struct nl_cache *families = NULL;
-	int old = ipc->family;
+	int id;
 
 	if (socket && !genl_ctrl_alloc_cache(socket, &families))
 		family = genl_ctrl_search_by_name(families, PAXOS_GENL_NAME);
-	if (family)
-		ipc->family = genl_family_get_id(family);
+	id = family ? genl_family_get_id(family) : 0;
 	genl_family_put(family);
 	nl_cache_free(families);
 	nl_socket_free(socket);
+	return id;
+}
+
+bool ipc_reconnect(struct ipc *ipc)
+{
+	int old = ipc->family;
+
+	ipc->family = find_family() ?: old;
 	return ipc->family != old;
+}
+
+bool ipc_module_loaded(void)
+{
+	return !access("/sys/module/" PAXOS_GENL_NAME, F_OK) || find_family();
 }
 
 void ipc_free(struct ipc *ipc)

@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: LGPL-2.1-only
-/* Whether the kernel module is loaded, and why it could not be. */
+/* Why the kernel module could not be loaded. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
-#include <unistd.h>
 
 #include "wire.h"
-
-bool ipc_module_loaded(void)
-{
-	return !access("/sys/module/" PAXOS_GENL_NAME, F_OK);
-}
 
 static bool file_contains(const char *path, const char *text)
 {
