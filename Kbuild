@@ -3,12 +3,19 @@
 # $(call declares,PATTERN,HEADER) is not empty if the kernel's HEADER matches PATTERN as a word.
 declares = $(shell grep -lsw '$(1)' $(srctree)/include/$(2))
 
+# Outside a Linux tree, both are modules.  Inside one, kmod/Kconfig decides.
+ifneq ($(KBUILD_EXTMOD),)
+paxos_top := $(src)
 obj-m := paxos.o
-
-# A lock's holder is killed through cgroup.kill, which came with Linux 5.14.  dkms.conf repeats
-# this condition.
+# A lock's holder is killed through cgroup.kill, which came with Linux 5.14.  dkms.conf and
+# kmod/Kconfig repeat this condition.
 ifneq ($(and $(CONFIG_CGROUPS),$(call declares,CGRP_KILL\|kill_seq,linux/cgroup-defs.h)),)
 obj-m += paxos_lock.o
+endif
+else
+paxos_top := $(srctree)/$(obj)
+obj-$(CONFIG_PAXOS) += paxos.o
+obj-$(CONFIG_PAXOS_LOCK) += paxos_lock.o
 endif
 
 # Slot numbers and counters are read without a lock.  "make clean" has no configuration.
@@ -18,7 +25,8 @@ endif
 
 paxos-y := $(addprefix kmod/, \
 	main.o api.o backlog.o buf.o calls.o container.o exports.o extack.o group.o groups.o \
-	learners.o pins.o request.o trace.o unload.o)
+	learners.o pins.o request.o trace.o)
+paxos-$(CONFIG_MODULES) += kmod/unload.o
 paxos-y += $(addprefix kmod/engine/, \
 	backing.o claims.o disktest.o diskwork.o dispatch.o handover.o join.o outcome.o priority.o \
 	profiles.o receive.o reports.o resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
@@ -59,7 +67,7 @@ paxos_lock-y := \
 	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \
 	kmod/lock/lineage.o kmod/lock/netdev.o kmod/lock/holder.o kmod/lock/device.o
 
-ccflags-y := -I$(src)/include -I$(src)/include/uapi -DPAXOS_INLINE_BUFFERS
+ccflags-y := -I$(paxos_top)/include -I$(paxos_top)/include/uapi -DPAXOS_INLINE_BUFFERS
 
 # Override CONFIG_WERROR: a new warning must not leave a host without its module after a kernel
 # update.  .ci/run fails on any warning.
@@ -90,4 +98,4 @@ ccflags-y += $(if $(shell grep -lsw sched_setattr_nocheck $(objtree)/Module.symv
 	$(call probe,custom_slice,linux/sched.h,PAXOS_HAVE_CUSTOM_SLICE))
 
 # trace/define_trace.h looks for it.
-CFLAGS_kmod/trace.o := -I$(src)/kmod
+CFLAGS_kmod/trace.o := -I$(paxos_top)/kmod

@@ -118,7 +118,7 @@ dkms-remove:
 	userspace/packaging/dkms remove $(VERSION)
 
 # The tarball has everything that building, installing and packaging need, but no tests.
-dist_files = $(sources) LICENSE include/netlink/generate.py \
+dist_files = $(sources) LICENSE kmod/Kconfig include/netlink/generate.py \
 	$(shell find kmod include userspace -name '*.md' ! -path '*/build/*') \
 	$(wildcard $(addprefix userspace/, lib/LICENSE python/LICENSE python/pyproject.toml)) \
 	$(shell find userspace/packaging -type f ! -name '.*' ! -name '*~')

@@ -21,6 +21,8 @@ add_tier kernels stock-bullseye 400 "Debian 11's 5.10, which takes the old side 
 	compiled."
 add_tier kernels kunit-uml 400 "make kunit: the core's unit tests pass in User-mode Linux, and fail
 	with a mutant of the acceptor."
+add_tier kernels built-in 900 "Builds inside a Linux tree, as y, as m and without CONFIG_MODULES. The
+	debug kernel boots with built-in callers."
 add_tier kernels toolchains 400 "The modules build with clang, and the tools with clang, musl and
 	_FORTIFY_SOURCE=3."
 add_tier kernels stock-oldest 200 "The modules build for the oldest 6.1 in Debian 12's archive."
@@ -73,6 +75,7 @@ tier_powercuts-files() {
 	done
 }
 
+tier_built-in() { tests/system/built-in; }
 tier_stock-oldest() { builds_for stock-oldest; }
 tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest; }
 
