@@ -94,7 +94,9 @@ ccflags-y += $(call probe,define __assign_str(dst),trace/stages/stage6_event_cal
 ccflags-y += $(call probe,struct chacha_state,crypto/chacha.h,PAXOS_HAVE_CHACHA_STATE)
 ccflags-y += $(call probe,hrtimer_setup,linux/hrtimer.h,PAXOS_HAVE_HRTIMER_SETUP)
 ccflags-y += $(call probe,group_dead,trace/events/sched.h,PAXOS_HAVE_EXIT_GROUP_DEAD)
-ccflags-y += $(if $(shell grep -lsw sched_setattr_nocheck $(objtree)/Module.symvers), \
+# Inside a tree, Module.symvers does not exist yet.
+exports := $(if $(KBUILD_EXTMOD),$(objtree)/Module.symvers,$(srctree)/kernel/sched/*.c)
+ccflags-y += $(if $(shell grep -shw sched_setattr_nocheck $(exports) | grep EXPORT_SYMBOL), \
 	$(call probe,custom_slice,linux/sched.h,PAXOS_HAVE_CUSTOM_SLICE))
 
 # trace/define_trace.h looks for it.

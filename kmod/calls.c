@@ -239,10 +239,9 @@ void paxos_cancel(struct paxos_group *group, paxos_done_fn done, void *ctx)
 	struct cancel cancel = { .done = done, .ctx = ctx };
 
 	might_sleep();
-	if (!group)
+	/* A callback may put the caller's reference, and a removed leftover has lost its own. */
+	if (!paxos_group_try_hold(group))
 		return;
-	/* A callback may put the caller's reference. */
-	kref_get(&group->refs);
 	/* In a callback, calling others could recurse deeply, and waiting could deadlock. */
 	if (in_callback())
 		expire(group, &cancel);

@@ -250,6 +250,7 @@ int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 		       const struct paxos_group_request *request, struct netlink_ext_ack *extack);
 void paxos_group_unlist(struct paxos_net *pn, struct paxos_group *group);
 struct paxos_group *paxos_group_next(struct paxos_group *group);
+bool paxos_group_try_hold(struct paxos_group *group);
 
 /* group.c */
 int paxos_group_create(struct net *net, struct paxos_group_request *request,

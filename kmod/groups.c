@@ -77,6 +77,17 @@ struct paxos_group *paxos_group_next(struct paxos_group *group)
 	return next;
 }
 
+/* Take a reference to @group, which may be NULL or freed.  Returns false if so. */
+bool paxos_group_try_hold(struct paxos_group *group)
+{
+	struct paxos_group *other = NULL;
+
+	while ((other = paxos_group_next(other)))
+		if (other == group)
+			return true;
+	return false;
+}
+
 static u32 name_hash(const struct net *net, const char *name)
 {
 	return jhash(name, strlen(name), hash32_ptr(net));

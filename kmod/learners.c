@@ -151,6 +151,13 @@ static void unlist(struct paxos_learner *learner)
 	spin_unlock(&learner->group->learners.lock);
 }
 
+static void mark_ended(struct paxos_learner *learner)
+{
+	raw_spin_lock_irq(&resume_lock);
+	WRITE_ONCE(learner->ended, true);
+	raw_spin_unlock_irq(&resume_lock);
+}
+
 static void learn_work(struct work_struct *work)
 {
 	struct paxos_learner *learner = container_of(to_delayed_work(work), struct paxos_learner,
@@ -171,13 +178,15 @@ static void learn_work(struct work_struct *work)
 		/* A callback deferred the slot, or the slot is temporarily unreadable. */
 		queue_delayed_work(learner->queue, &learner->work, RETRY_DELAY);
 	} else if (more < 0) {
-		WRITE_ONCE(learner->ended, true);
+		mark_ended(learner);
 		if (learner->ops->stopped)
 			learner->ops->stopped(learner->ctx, more);
 		else
 			pr_warn_ratelimited("group %s: learner %ps has stopped with error %d\n",
 					    learner->group->name, learner->ops->value, more);
 		unlist(learner);
+		/* A slot may have queued the work again, and the module notifier cannot find it. */
+		cancel_delayed_work(&learner->work);
 	}
 	paxos_memory_end(memory);
 }
@@ -196,9 +205,7 @@ static bool belongs_to(const void *object, const struct module *module)
 static void silence(struct paxos_learner *learner)
 {
 	unlist(learner);
-	raw_spin_lock_irq(&resume_lock);
-	WRITE_ONCE(learner->ended, true);
-	raw_spin_unlock_irq(&resume_lock);
+	mark_ended(learner);
 	cancel_delayed_work_sync(&learner->work);
 }
 
@@ -260,9 +267,12 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	struct paxos_learners *learners = &group->learners;
 	int err = 0;
 
-	set_group(learner, NULL);
+	/* The private fields of a learner that has never run may be uninitialized. */
+	if (learner->work.work.func != learn_work)
+		set_group(learner, NULL);
 	if (!from || !learner->ops || !learner->ops->value)
 		return -EINVAL;
+	set_group(learner, NULL);
 	INIT_DELAYED_WORK(&learner->work, learn_work);
 	learner->queue = READ_ONCE(group->pins.storage) ? paxos_storage_workqueue :
 							  paxos_workqueue;

@@ -34,7 +34,8 @@ static void __net_exit netns_exit(struct net *net)
 	paxos_requesters_forget(net);
 }
 
-static struct pernet_operations net_operations = {
+/* Without CONFIG_NET_NS, modpost allows the references only in a name that ends in "_ops". */
+static struct pernet_operations paxos_net_ops = {
 	.init = netns_init,
 	.exit = netns_exit,
 	.id = &paxos_net_id,
@@ -83,7 +84,7 @@ static int __init paxos_init(void)
 	    !paxos_diskwork_workqueue || !paxos_file_workqueue)
 		goto destroy_workqueues;
 	/* Register as a pernet device, so that sockets close before the namespace's devices go. */
-	err = register_pernet_device(&net_operations);
+	err = register_pernet_device(&paxos_net_ops);
 	if (err)
 		goto destroy_workqueues;
 	err = paxos_handover_register();
@@ -102,7 +103,7 @@ unregister_unload:
 unregister_handover:
 	paxos_handover_unregister();
 unregister_pernet:
-	unregister_pernet_device(&net_operations);
+	unregister_pernet_device(&paxos_net_ops);
 destroy_workqueues:
 	destroy_workqueues();
 	return err;
@@ -114,7 +115,7 @@ static void __exit paxos_exit(void)
 	paxos_unload_unregister();
 	paxos_machines_exit();
 	paxos_handover_unregister();
-	unregister_pernet_device(&net_operations);
+	unregister_pernet_device(&paxos_net_ops);
 	destroy_workqueues();
 }
 

@@ -97,11 +97,10 @@ static bool is_of_user(const struct paxos_pin *pin, const void *user)
 /* Remove the pin of @user, if it has one.  Otherwise @group may be NULL, or may have been freed. */
 void paxos_pins_remove(struct paxos_group *group, const struct paxos_user *user)
 {
-	struct paxos_group *other = NULL;
-
-	while ((other = paxos_group_next(other)))
-		if (other == group)
-			remove_pins(other, user, is_of_user);
+	if (!paxos_group_try_hold(group))
+		return;
+	remove_pins(group, user, is_of_user);
+	paxos_group_drop(group);
 }
 
 /*

@@ -9,15 +9,17 @@
  * Releasing is always safe.  paxos_learn_stop(), paxos_machine_close(), paxos_cancel(),
  * paxos_group_unpin() and paxos_group_put() do nothing for an object that is NULL or zeroed, whose
  * start has failed, or that paxos.ko has removed as a leftover.  One function can therefore clean
- * up after any step of an initialization.  Calls on one object must not overlap with its release.
+ * up after any step of an initialization.  Close and put only once, and then clear the pointer.
+ * Calls on one object must not overlap with its release, so a library releases a client's objects
+ * before that module's exit returns, or from its own module notifier on.
  *
  * paxos.ko removes a module's leftovers before the module is freed, and logs a warning.  Until
  * then a callback may run and use data that the module has already freed.  This finds only pins
- * that are static or have static names.  It cannot cover a running learner whose memory was freed:
- * that crashes the kernel, so stop the learner first.
+ * that are static or have static names, and learners that have not ended; the others leak their
+ * group.  It cannot cover a running learner whose memory was freed: that crashes the kernel.
  *
  * The groups' threads enforce the timeouts, and are frozen first when the host sleeps.  A freezable
- * thread or work item must therefore not wait for a request, or it aborts the sleep.
+ * thread or work item must therefore not wait in a function of this header, or it aborts the sleep.
  */
 #ifndef _LINUX_PAXOS_H
 #define _LINUX_PAXOS_H

@@ -82,7 +82,7 @@ start_spare_group() {
 freed_pin() {
 	start_spare_group && releases forget-pin && bystander_goes &&
 		refuses 2 'in use by forgotten' px 1 group del spare && releases unpin &&
-		px 1 group del spare
+		px 1 group del spare && sleep 1 && releases release
 }
 
 ended_learner() {

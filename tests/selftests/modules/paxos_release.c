@@ -83,6 +83,8 @@ static void unstarted(void)
 		user.exclusive = false;
 		check(!paxos_learn_start(kv, 1, &learner) && !paxos_group_pin(kv, &user),
 		      "the starts succeed");
+		check(paxos_learn_start(kv, 0, &learner) == -EINVAL && learner.group,
+		      "an invalid start leaves a running learner alone");
 		release_all(kv);
 		release_all(kv);
 	}
@@ -120,7 +122,7 @@ static void restart(void)
 {
 	learner = saved;
 	paxos_learn_stop(&learner);
-	check(paxos_learn_start(group, 1, &learner) == -ESHUTDOWN, "the restart fails");
+	check(paxos_learn_start(group, 1, &learner) == -ESHUTDOWN, "the next start fails");
 	paxos_group_put(group);
 	paxos_learn_resume(&learner);
 	flush_delayed_work(&learner.work);
@@ -136,6 +138,8 @@ static int set_step(const char *name, const struct kernel_param *param)
 		forget_pin();
 	else if (sysfs_streq(name, "unpin"))
 		paxos_group_unpin(group, &user);
+	else if (sysfs_streq(name, "release"))
+		release_all(group);
 	else if (sysfs_streq(name, "learn"))
 		learn();
 	else if (sysfs_streq(name, "forget-learner"))
