@@ -414,7 +414,7 @@ void paxos_turns_remove(struct paxos_replica *r, unsigned int member);
 void paxos_turns_clear(struct paxos_replica *r);
 
 /* share.c */
-void paxos_share_delivered(struct paxos_replica *r, const struct paxos_entry *entry);
+u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen, u32 count);
 
 /* pending.c */
 bool paxos_pending_allowed(const struct paxos_replica *r);

@@ -93,7 +93,6 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	chosen->entry = at->entry;
 	if (at->entry.type != PAXOS_ENTRY_NOOP && r->pending.unanswered)
 		paxos_pending_delivered(r, chosen, first, fx);
-	paxos_share_delivered(r, &at->entry);
 	r->delivered++;
 	if (chosen->type == PAXOS_ENTRY_CONFIG ||
 	    r->delivered + 1 == r->table.newest.slot + PAXOS_WINDOW)
@@ -109,12 +108,12 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
  */
 void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u64 bytes = 0;
+	u32 from = fx->chosens;
 
 	while (r->delivered < r->commit && !r->failed && !r->crosscheck.outvoted &&
 	       deliver_next(r, fx))
-		bytes += fx->chosen[fx->chosens - 1].entry.value.length;
-	paxos_pipeline_earn(r, bytes);
+		;
+	paxos_pipeline_earn(r, paxos_share_delivered(r, fx->chosen + from, fx->chosens - from));
 }
 
 /*

@@ -17,17 +17,24 @@
  */
 #include "../state/state.h"
 
-/* @entry is being delivered. */
-void paxos_share_delivered(struct paxos_replica *r, const struct paxos_entry *entry)
+/* The @count slots in @chosen were delivered.  Returns the total length of their values. */
+u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen, u32 count)
 {
-	u32 weight = paxos_weight(entry->value.length);
-	struct paxos_share *s = &r->share;
+	struct paxos_share s = r->share;
+	u64 bytes = 0;
+	u32 weight;
 
-	if (entry->id.origin == r->settings.node)
-		s->own += weight;
-	s->all += weight;
-	if (s->all >= PAXOS_WINDOW)
-		*s = (struct paxos_share) { .own_before = s->own };
+	for (; count; count--, chosen++) {
+		bytes += chosen->entry.value.length;
+		weight = paxos_weight(chosen->entry.value.length);
+		if (chosen->entry.id.origin == r->settings.node)
+			s.own += weight;
+		s.all += weight;
+		if (s.all >= PAXOS_WINDOW)
+			s = (struct paxos_share) { .own_before = s.own };
+	}
+	r->share = s;
+	return bytes;
 }
 
 /*

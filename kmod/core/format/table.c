@@ -68,12 +68,12 @@ static bool is_next(const struct paxos_table *t, const struct paxos_proposal_id 
 	return dedup && paxos_dedup_is_next(dedup, id);
 }
 
-bool paxos_table_is_early(const struct paxos_table *t, const struct paxos_entry *entry)
+/* Is the proposal @id undelivered, and not its proposer's next one? */
+bool paxos_table_is_ahead(const struct paxos_table *t, const struct paxos_proposal_id *id)
 {
 	u64 first;
 
-	return entry->ordered && !is_next(t, &entry->id) &&
-	       !paxos_table_delivered(t, &entry->id, &first);
+	return !is_next(t, id) && !paxos_table_delivered(t, id, &first);
 }
 
 /* ---- members ---- */

@@ -132,13 +132,18 @@ u8 paxos_table_apply(struct paxos_table *table, const struct paxos_entry *entry,
  */
 bool paxos_table_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			   u64 *first);
+bool paxos_table_is_ahead(const struct paxos_table *table, const struct paxos_proposal_id *id);
 
 /*
  * True if @entry is ordered and may still be delivered, but not in the next slot.  A client's entry
  * must directly follow the client's newest one.  A node's entry must follow all proposals of that
  * incarnation with a lower sequence number.  An early entry leaves no trace in the table.
  */
-bool paxos_table_is_early(const struct paxos_table *table, const struct paxos_entry *entry);
+static inline bool paxos_table_is_early(const struct paxos_table *table,
+					const struct paxos_entry *entry)
+{
+	return entry->ordered && paxos_table_is_ahead(table, &entry->id);
+}
 
 /* The configuration that governs @slot, which must not exceed @t->slot + PAXOS_WINDOW. */
 static inline const struct paxos_config *paxos_table_config(const struct paxos_table *t, u64 slot)

@@ -210,10 +210,11 @@ static void a_change_does_not_wait_for_a_window_of_values(struct kunit *test)
 
 static void deliver(struct lab *lab, u8 origin, u32 count, u32 length)
 {
-	struct paxos_entry entry = entry_of(origin, 1, length);
+	struct paxos_chosen chosen = { .entry = entry_of(origin, 1, length) };
 
 	while (count--)
-		paxos_share_delivered(lab->node[A].replica, &entry);
+		KUNIT_ASSERT_EQ(lab->test, paxos_share_delivered(lab->node[A].replica, &chosen, 1),
+				length);
 }
 
 static void the_members_get_equal_shares(struct kunit *test)
