@@ -11,7 +11,7 @@ add_tier ci speed 40 "A commit costs no more than the baseline allows."
 add_tier ci outcomes 30 "Claims of health and safety are true under two seeded faults, with a state
 	machine under load and with an idle libpaxos program."
 add_tier lab upgrades 1000 "Rolling upgrades from 0.2.0 and 0.5.0 under load, rollback and
-	finalization. A group mixed with 0.3.0 or 0.4.0 works under loss."
+	finalization. A group mixed with 0.3.0, 0.4.0 or 0.6.0 works under loss."
 add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
 	is rolled back; with LONG=1, all."
 add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on ext4 and XFS, and
@@ -116,7 +116,7 @@ tier_powercuts-mutants() {
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
 tier_upgrades() {
 	upgrade_from 0.2.0 && upgrade_from 0.3.0 && upgrade_from 0.4.0 && upgrade_from 0.5.0 &&
-		with_module stock tests/system/upgrade/machine
+		upgrade_from 0.6.0 && with_module stock tests/system/upgrade/machine
 }
 
 tier_upgrades-old() {
