@@ -15,7 +15,7 @@
 #	kernel.sh kcsan		the same with kcsan-kernel.config, for KCSAN and gcov in modules
 #	kernel.sh clang		only headers: those of linux-source, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
-#	kernel.sh kunit		only a source tree, in which tests/kunit/run-in-uml builds
+#	kernel.sh kunit		only a source tree, in which run-in-uml and system/built-in build
 #
 # A kernel's directory contains a file `env` for other scripts to source:
 #
@@ -218,7 +218,7 @@ make_kunit() { # final
 	say "unpacking $tarball"
 	mkdir "$work/out"
 	tar -xf "$tarball" -C "$work/out" --strip-components=1 \
-		--exclude='*/drivers/'{gpu,media,net,scsi,staging}'/*.[ch]'
+		--exclude='*/drivers/'{gpu,media,'net/*',scsi,staging}'/*.[ch]'
 }
 
 source_version() {
@@ -260,7 +260,7 @@ source)
 	cached "source-$version" make_source ;;
 kunit)
 	version=$(source_version)
-	cached "kunit-$version" make_kunit ;;
+	cached "kunit-tree-$version" make_kunit ;;
 *)
 	usage ;;
 esac
