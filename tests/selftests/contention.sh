@@ -23,7 +23,7 @@ begin_contended() {
 	modprobe null_blk nr_devices="$contended_hosts" submit_queues=1 queue_mode=2 irqmode=2 \
 		completion_nsec=$((disk_us * 1000)) memory_backed=1 gb=1 bs=4096 &&
 		network_up "$contended_hosts" && netem "$contended_hosts" "${link[@]}" limit 10000 &&
-		format_disks "$2" --size $journal && start_cluster "$2" >/dev/null || return
+		format_disks "$2" --size "$journal" && start_cluster "$2" >/dev/null || return
 	[[ $options = *basic* || $(leader 1) = 1 ]] || px 1 -t 30 leader transfer kv 1 >/dev/null || return
 	px 1 -t 30 upgrade finalize kv >/dev/null
 }
