@@ -134,7 +134,8 @@ large_values_are_refused_at_the_bound() {
 	refuses 2 'the group has 160 MiB of requests queued' \
 		"${member[@]}" paxosctl -t 1 propose g0-1 "$(printf '%32768s' x)" &&
 		"${member[@]}" paxosctl claim set g0-1 mine 0 || return
-	paxosctl -t 0.2 propose g0-1 "$(printf '%32768s' x)" 2>&1 | grep 'quorum' || return
+	comes_true 5 says no-quorum status_of g0-1 state &&
+		refuses 4 'no quorum' paxosctl -t 0.2 propose g0-1 "$(printf '%32768s' x)" || return
 	local first=$queued
 	end_flood && comes_true 20 says 0 status_of g0-1 pending &&
 		flood values g0-1 100 256 32768 && is "$first" echo "$queued"
