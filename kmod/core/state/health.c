@@ -253,7 +253,8 @@ void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
 	v->can_vote = v->peer[r->self].can_vote;
 	v->safe_to_stop = window_margin(r, able & ~paxos_bit(r->self), able) >= 0;
 	v->tolerance = r->newest.voters ? window_margin(r, able, able) : 0;
-	/* The other voters may be connected only through this node. */
-	if (v->tolerance > 0 && !v->safe_to_stop)
-		v->tolerance = 0;
+	/* The voters may be connected only through one of them. */
+	for (i = 0; i < r->members && v->tolerance > 0; i++)
+		if (able & paxos_bit(i) && window_margin(r, able & ~paxos_bit(i), able) < 0)
+			v->tolerance = 0;
 }

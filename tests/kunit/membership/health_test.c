@@ -214,6 +214,20 @@ static void the_only_path_for_large_values_is_not_safe_to_stop(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->tolerance, 0);
 }
 
+/* Losing A would stop the group, and the learner can tell that from the voters' reports. */
+static void a_learner_sees_that_one_voter_connects_the_others(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_member(lab, A, PAXOS_MEMBER_ADD, lab_join(lab), A, false, 1);
+	lab_live(lab, 2000);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, D)->tolerance, 1);
+	lab->cut[B] = paxos_bit(C);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, D)->tolerance, 0);
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, D)->safe_to_stop);
+}
+
 /* The learner keeps up through B, but A and D could not commit without it. */
 static void a_new_voter_must_reach_the_remaining_ones(struct kunit *test)
 {
@@ -336,6 +350,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_change_finds_a_hung_disk_in_an_idle_group),
 	KUNIT_CASE(a_change_finds_a_new_cut_between_the_others),
 	KUNIT_CASE(the_only_path_for_large_values_is_not_safe_to_stop),
+	KUNIT_CASE(a_learner_sees_that_one_voter_connects_the_others),
 	KUNIT_CASE(a_new_voter_must_reach_the_remaining_ones),
 	KUNIT_CASE(a_probe_changes_nothing),
 	KUNIT_CASE(the_leader_does_not_hear_a_follower),
