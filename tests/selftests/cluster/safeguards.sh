@@ -110,12 +110,14 @@ ok "so is an invalid file" would_not_return 'kv.conf:' sed -i '/^device/p' "$(co
 ok "so is a missing file" would_not_return kv.conf rm "$(conf 1)"
 ok "so is another host's address" would_not_return 'not an address of this host' \
 	sed -i 's/10.1.0.1:/10.1.0.9:/' "$(conf 1)"
-ok "so are wrong addresses of the peers" would_not_return 'too many voters' \
+ok "so are wrong addresses of the peers" would_not_return 'lose its link to node 2' \
 	sed -i 's/10.1.0.\([23]\):/10.9.0.\1:/' "$(conf 1)"
-ok "so are names of peers that no longer resolve" would_not_return 'too many voters' \
+ok "so are names of peers that no longer resolve" would_not_return 'lose its link to node 2' \
 	sed -i 's/10.1.0.\([23]\):/renamed\1.invalid:/' "$(conf 1)"
+ok "so is one wrong address" would_not_return 'lose its link to node 3' \
+	sed -i 's/10.1.0.3:/10.9.0.3:/' "$(conf 1)"
 ok "but a name server that is down does not prevent a stop" name_server_is_down
-ok "missing peers are noticed too" would_not_return 'too many voters' \
+ok "missing peers are noticed too" would_not_return 'lose its link to node 2' \
 	sed -i '/peer [23]/,+1d' "$(conf 1)"
 ok "so is an overwritten journal" overwritten_journals
 ok "so is a copy in the place of the journal" a_copy_takes_the_name

@@ -123,15 +123,28 @@ static bool loses_peer(const struct conf *conf, const struct ipc_status *status,
 	       !address_equal(&listed->second, &peer->address);
 }
 
+static int fail_peer(const struct conf *conf, const struct ipc_status *status,
+		     const struct ipc_peer *peer)
+{
+	const struct conf_peer *listed = conf_find_peer(conf, peer->node);
+	char address[ADDRESS_TEXT_MAX];
+
+	address_print(&peer->address, address);
+	if (listed || !peer->recorded.family)
+		return conf_fail(conf, EXIT_REFUSED, listed ? listed->line : 0,
+				 "it would lose its link to node %u, which answers at %s: put that address, or a name that resolves to it, into [peer %u]",
+				 peer->node, address, peer->node);
+	return conf_fail(conf, EXIT_REFUSED, 0,
+			 "it would lose its link to node %u, because the log has an old address: run paxosctl member move %s %u %s",
+			 peer->node, status->group, peer->node, address);
+}
+
+/* Even one lost link counts: it stays lost, and the next host's restart can cost another. */
 static int check_peers(const struct conf *conf, const struct ipc_status *status)
 {
-	unsigned int lost = 0;
-
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		if (at->voter && peer_is_up(at) && loses_peer(conf, status, at) &&
-		    ++lost + quorum_need(status) > status->voters)
-			return conf_fail(conf, EXIT_REFUSED, 0,
-					 "the addresses of too many voters are missing, changed or do not resolve; see paxosctl config diff");
+		if (at->voter && peer_is_up(at) && loses_peer(conf, status, at))
+			return fail_peer(conf, status, at);
 	return EXIT_DONE;
 }
 
