@@ -908,7 +908,8 @@ static void test_degraded(void)
 	status->quorum.tolerance = 0;
 	asks("status kv --check", "", 0, "group kv is degraded");
 	asks("status kv --check --strict", "", EXIT_UNHEALTHY,
-	     "2 of 3 voters can vote, failure tolerance 0; node 3: snapshot-needed\n");
+	     "2 of 3 voters can vote, failure tolerance 0; node 3: snapshot-needed; "
+	     "for advice, run on node 1: paxosctl status kv\n");
 	asks("-j status kv", "", 0, "\"can_vote\":false,\"reason_code\":\"snapshot-needed\"");
 	advises("node 3 cannot vote (snapshot-needed)");
 	status->leader = 0;
@@ -918,6 +919,39 @@ static void test_degraded(void)
 	status->snapshot = 500;
 	asks("learn kv", "", EXIT_UNHEALTHY, "needs a snapshot through slot 500");
 	asks("learn kv --count 1", "", 0, "(configuration)");
+}
+
+static void test_tolerance(void)
+{
+	struct ipc_status *status = healthy_group();
+
+	status->quorum.tolerance = 0;
+	asks("status kv --strict", "", EXIT_UNHEALTHY, "nodes 2, 3 cannot all reach each other");
+	advises("run on nodes 2, 3: paxosctl status kv");
+	status->peer[1].bad_link = (struct ipc_bad_link) { 1, PAXOS_LINK_SIZE_LIMIT };
+	asks("status kv --check", "", 0, "failure tolerance 0; bad link 1-3: size-limit\n");
+	status->peer[1].bad_link.fault = 0;
+	status->peer[1].never_lead = true;
+	asks("status kv --strict", "", EXIT_UNHEALTHY, "is degraded");
+	status->never_lead = true;
+	asks("status kv --strict", "", 0, "is healthy");
+	status->mode = PAXOS_MODE_BASIC;
+	asks("status kv --strict", "", EXIT_UNHEALTHY, "is degraded");
+
+	status = healthy_group();
+	status->quorum.tolerance = 0;
+	status->voters = 2;
+	status->peer[1].voter = false;
+	status->peer[1].can_vote = false;
+	asks("status kv --strict", "", 0, "is healthy");
+
+	status->reason_code = PAXOS_REASON_DISK_HUNG;
+	status->peer[0].health = PAXOS_HEALTH_UNREACHABLE;
+	status->peer[0].can_vote = false;
+	asks("status kv", "", 0, "node 2: unreachable");
+	status->peer[1].health = PAXOS_HEALTH_UNREACHABLE;
+	asks("status kv", "", 0, "cannot tell whether the other voters work");
+	status_omits("do: node 2", "a node with a hung disk does not blame its peers");
 }
 
 static void test_paths(void)
@@ -1421,6 +1455,7 @@ int main(void)
 	test_health();
 	test_why();
 	test_degraded();
+	test_tolerance();
 	test_paths();
 	test_leadership();
 	test_lag();

@@ -54,6 +54,17 @@ ok "the node reports that it cannot vote" cannot_vote 3 disk-hung
 dmsetup resume disk3
 ok "it recovers with its disk" same_logs 3
 
+# The partition stands in for a node that has stopped receiving, which has the same status.
+hears_nothing() {
+	local status=0
+	dmsetup suspend disk3 && values 1 1 && cut_off 3 &&
+		comes_true 15 refuses 0 'cannot tell whether' px 3 status kv &&
+		lacks 'tolerance|UDP' px 3 status kv || status=1
+	plug_in 3 && dmsetup resume disk3 && same_logs 3 && return $status
+}
+
+ok "a node with a hung disk does not blame its silent peers" hears_nothing
+
 stop_awaits_the_write() {
 	dmsetup suspend disk3 && values 1 1 && comes_true 10 is disk-hung field 3 reason_code || return
 	px 3 -t 60 group del kv &

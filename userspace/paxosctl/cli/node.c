@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "../../lib/names.h"
 #include "node.h"
@@ -114,13 +115,56 @@ const char *mismatched_setting(const struct ipc_status *status, const struct ipc
 	return peer->learn && peer->learn != status->learn ? "learn" : NULL;
 }
 
+/* Is the failure tolerance lower than the configuration allows?  A majority needs a leader too. */
+static bool lacks_tolerance(const struct ipc_status *status)
+{
+	bool basic = status->mode == PAXOS_MODE_BASIC;
+	int leaders = status->voter && (basic || !status->never_lead);
+	int spare = status->voters - (int)quorum_need(status);
+
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		leaders += at->voter && (basic || !at->never_lead);
+	return status->quorum.tolerance < MIN(spare, leaders - 1);
+}
+
+static bool has_bad_link(const struct ipc_status *status)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->bad_link.fault)
+			return true;
+	return status->bad_link.fault;
+}
+
+const char *disconnected_voters(const struct ipc_status *status, char text[VOTERS_TEXT_MAX])
+{
+	size_t used = 0;
+
+	if (!lacks_tolerance(status) || has_bad_link(status) ||
+	    voters_able(status) < status->voters)
+		return NULL;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->voter && used < VOTERS_TEXT_MAX)
+			used += snprintf(text + used, VOTERS_TEXT_MAX - used, "%s%u",
+					 used ? ", " : "", at->node);
+	return used ? text : NULL;
+}
+
+bool peers_unknown(const struct ipc_status *status)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (peer_is_up(at))
+			return false;
+	return status->peers && status->reason_code == PAXOS_REASON_DISK_HUNG;
+}
+
 bool group_degraded(const struct ipc_status *status)
 {
 	for (unsigned int i = 0; i < status->peers; i++)
-		if (failed_address(&status->peer[i]) || status->peer[i].bad_link.fault ||
+		if (failed_address(&status->peer[i]) ||
 		    mismatched_setting(status, &status->peer[i]))
 			return true;
-	return status->bad_link.fault || voters_able(status) < status->voters;
+	return lacks_tolerance(status) || has_bad_link(status) ||
+	       voters_able(status) < status->voters;
 }
 
 const char *peer_obstacle(const struct ipc_peer *peer)
@@ -168,7 +212,13 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 	size_t used = snprintf(text, GROUP_HEALTH_MAX,
 			       "%u of %u voters can vote, failure tolerance %d",
 			       voters_able(status), status->voters, status->quorum.tolerance);
+	char voters[VOTERS_TEXT_MAX];
 
+	if (peers_unknown(status))
+		return strcpy(text, "this node's disk hangs, so it cannot tell whether the other voters work");
+	if (disconnected_voters(status, voters))
+		used += snprintf(text + used, GROUP_HEALTH_MAX - used,
+				 "; nodes %s cannot all reach each other", voters);
 	/* No voter has failed, so a negative tolerance would mislead. */
 	if (status->quorum.tolerance < 0 && journal_full(status) &&
 	    status->voters_up == status->voters)

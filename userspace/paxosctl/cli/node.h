@@ -28,7 +28,18 @@ unsigned int voters_able(const struct ipc_status *status);
 const union address *failed_address(const struct ipc_peer *peer);
 /* The setting, mode or learn, in which @peer differs from this node; or NULL. */
 const char *mismatched_setting(const struct ipc_status *status, const struct ipc_peer *peer);
-/* A voter is unable to vote, a link or an address has failed, or the settings differ. */
+/*
+ * If nothing else explains a reduced failure tolerance, a link between two other nodes is down.
+ * Returns the voters that can tell which one, as in "2, 3".  Otherwise returns NULL.
+ */
+#define VOTERS_TEXT_MAX (PAXOS_VOTERS_MAX * sizeof("65535, "))
+const char *disconnected_voters(const struct ipc_status *status, char text[VOTERS_TEXT_MAX]);
+/* A node stops receiving while too much waits for its disk, so the peers only seem silent. */
+bool peers_unknown(const struct ipc_status *status);
+/*
+ * The failure tolerance is below that of the configuration, a voter is unable to vote, a link or an
+ * address has failed, or the settings differ.
+ */
 bool group_degraded(const struct ipc_status *status);
 /* Why voter @peer cannot vote: a reason code or its health.  NULL if it can, or is a learner. */
 const char *peer_obstacle(const struct ipc_peer *peer);

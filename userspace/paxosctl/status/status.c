@@ -471,11 +471,15 @@ static void print_status(struct ipc_status *status)
 	applications_print(status);
 }
 
-static void print_check(const struct ipc_status *status, const struct verdict *verdict)
+static void print_check(const struct ipc_status *status, const struct verdict *verdict, bool fails)
 {
 	const char *trouble = verdict->trouble[0] ? verdict->trouble : NULL;
-	char journal[32] = "";
+	char journal[32] = "", next[64 + PAXOS_NAME_MAX] = "";
 
+	/* Plain status does not rehearse a restart, so that finding has its own advice. */
+	if (fails && !verdict->cannot_restart)
+		snprintf(next, sizeof(next), "; for advice, run on node %u: paxosctl status %s",
+			 status->node, status->group);
 	if (journal_fills(status))
 		snprintf(journal, sizeof(journal), "; journal %u%% full", journal_percent(status));
 	if (settings.json) {
@@ -486,10 +490,10 @@ static void print_check(const struct ipc_status *status, const struct verdict *v
 		put_health(json, status, verdict);
 		print_json(json);
 	} else if (trouble) {
-		output_line("group %s is not healthy: %s", status->group, trouble);
+		output_line("group %s is not healthy: %s%s", status->group, trouble, next);
 	} else if (verdict->degraded) {
-		printf("group %s is degraded: node %u is healthy, %s%s\n", status->group,
-		       status->node, verdict->summary, journal);
+		printf("group %s is degraded: node %u is healthy, %s%s%s\n", status->group,
+		       status->node, verdict->summary, journal, next);
 	} else {
 		printf("group %s is healthy: node %u, %u of %u voters up, %" PRIu64
 		       " slots chosen, failure tolerance %d%s\n", status->group, status->node,
@@ -505,13 +509,15 @@ static int check(const struct ipc_status *list, unsigned int count, bool strict)
 
 	for (unsigned int i = 0; i < count; i++) {
 		struct verdict verdict;
+		bool fails;
 
 		verdict_of(&list[i], &verdict);
 		if (strict)
 			verdict_check_restart(&list[i], &verdict);
-		if (verdict.trouble[0] || (strict && verdict.degraded))
+		fails = verdict.trouble[0] || (strict && verdict.degraded);
+		if (fails)
 			code = EXIT_UNHEALTHY;
-		print_check(&list[i], &verdict);
+		print_check(&list[i], &verdict, strict && fails);
 	}
 	return code;
 }

@@ -235,7 +235,8 @@ void verdict_check_restart(const struct ipc_status *status, struct verdict *verd
 	if (!obstacle)
 		return;
 	snprintf(verdict->trouble, sizeof(verdict->trouble),
-		 "this node would not return after a stop: %s", obstacle);
+		 "node %u would not return after a stop: %s", status->node, obstacle);
+	verdict->cannot_restart = true;
 	verdict->code = "cannot-restart";
 }
 

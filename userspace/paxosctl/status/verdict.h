@@ -20,6 +20,7 @@ struct verdict {
 	const char *claim;	/* the application that @code is about, or NULL */
 	bool can_serve;		/* @trouble is at most a warning */
 	bool degraded;
+	bool cannot_restart;	/* @trouble is from verdict_check_restart() */
 	char summary[2 * GROUP_HEALTH_MAX];	/* of all voters and their applications */
 };
 

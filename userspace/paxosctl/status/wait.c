@@ -278,11 +278,11 @@ static int timed_out(const struct wait *wait, const struct ipc_status *status, i
 			    timeout_ms / 1000.0, status->node, status->group,
 			    untested_voter(wait, status));
 	if (wait->reached == is_safe_to_stop)
-		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s",
+		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s; for advice, run paxosctl status %s",
 			    timeout_ms / 1000.0, status->node, status->group,
 			    status->quorum.safe_to_stop || status->quorum.tolerance > 0 ?
 			    "too few voters have confirmed being up, caught up and connected" :
-			    group_health(status, health));
+			    group_health(status, health), status->group);
 	snprintf(what, sizeof(what), "%s", wait->what);
 	if (wait->slot)
 		snprintf(what, sizeof(what), "%s %" PRIu64, wait->what, wait->slot);

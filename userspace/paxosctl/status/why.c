@@ -684,8 +684,11 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 static void say_links(json_t *list, const struct ipc_status *status, unsigned int reason)
 {
 	static const char check[] = "check the cable, the switch port and the path MTU";
-	char text[ADDRESS_TEXT_MAX];
+	char text[ADDRESS_TEXT_MAX], voters[VOTERS_TEXT_MAX];
 
+	if (disconnected_voters(status, voters))
+		say(list, "to find the link that is down, run on nodes %s: paxosctl status %s",
+		    voters, status->group);
 	if (reason == PAXOS_REASON_BAD_LINK)
 		say(list, "%s at both ends of that link", check);
 	else if (status->bad_link.fault)
@@ -707,6 +710,8 @@ static void say_state(json_t *list, const struct ipc_status *status)
 	    say_stopped(list, status, reason))
 		return;
 	say_impaired(list, status, reason);
+	if (peers_unknown(status))
+		return;
 	if (!reason && health_is_stalled(status))
 		say(list, "check this node's disk and its links, also with large datagrams; on the other nodes, run: paxosctl status %s",
 		    status->group);

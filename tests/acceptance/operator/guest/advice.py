@@ -243,6 +243,7 @@ PASSIVE = re.compile("|".join((
     r"node \d+ at \S+ (was last heard from|has never been heard from|is heard but)",
     r"node \d+ cannot vote \(.*\); for advice, run on that node",
     r"node \d+ has lost durable state and cannot vote",
+    r"to find the link that is down",
     r"this node is fetching the log",
     r"this node was removed from the group",
     r"check (routes and packet filters|the cable|that large datagrams)",
