@@ -8,8 +8,8 @@ add_tier check cluster 160 "Nodes commit through a leader failure, restarts, pac
 add_tier ci selftests 100 "Configuration files, netlink, permissions, 10,000 hostile messages and
 	2,000 datagrams. The guest has two CPUs and slub_debug."
 add_tier ci storage 140 "Disks that fail, lose writes, have zeroed blocks or are mixed up."
-add_tier ci protocol 170 "Modes, leader transfer, membership, full journals, trimming,
-	deduplication and ordered streams."
+add_tier ci protocol 200 "Modes, leader transfer, membership, full journals, trimming,
+	deduplication and ordered streams. The strict check is compared with reality."
 add_tier ci timing 145 "Message delays, priority, memory pressure, learners and barriers. The cost of
 	client ids, and of printing values. Fairness under load."
 add_tier ci realtime 250 "Keys, flushes per commit, hibernation, and every reason that status
@@ -20,7 +20,7 @@ add_tier kernels faults 1100 "Injected allocation and I/O failures on the debug 
 	failing starts; with LONG=1, 18."
 add_tier lab selftests-long 380 "Floods and tampering, terminal screens, 1,000 proposers, a slow
 	reader and hostile input. Size: 10,000 messages; with LONG=1, a million."
-add_tier lab protocol-long 440 "Bad links, path MTUs, NAT, two networks, repeated commands, inspect,
+add_tier lab protocol-long 560 "Bad links, path MTUs, NAT, two networks, repeated commands, inspect,
 	stale disks, salvage and hung disks."
 add_tier lab guards 240 "The guards of the quorum, of a node's files and of a tie-breaker's copy.
 	Corrupt records, and cloned VMs."
@@ -71,7 +71,7 @@ interface_parts="config netlink gid examples unload swarm follow"
 realtime_parts="load keys flushes sleep why"
 
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
-protocol_parts="modes transfer members full trim sessions streams"
+protocol_parts="modes transfer members full trim sessions streams strict"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
 storage_parts="disks flakey blocks idle"
 timing_parts="learner barrier reader"
@@ -79,7 +79,7 @@ guard_parts="rot clone safeguards"
 recovery_parts="recovery addresses claims channels health handover routes"
 
 # Only make lab runs these; other parts cover their subjects in CI.
-lab_parts="inspect rollback salvage stalls freezer"
+lab_parts="inspect rollback salvage stalls freezer strict"
 
 # CI has no debug kernel.  This guest instead checks the slab caches that the module uses.
 slub_debug='slub_debug=FZP,kmalloc-*,skbuff_*,bio*,UDP*,NETLINK,net_namespace'
