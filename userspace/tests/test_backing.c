@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -129,6 +130,9 @@ static void test_risks(void)
 		{ "ext4 /dev/sda1 rw,barrier=1", NULL },
 		{ "ext4 /dev/sda1 rw,nobarrier", no_flush },
 		{ "f2fs /dev/sda1 rw,fsync_mode=nobarrier,acl", no_flush },
+		{ "jfs /dev/sda1 rw", unproven },
+		{ "ecryptfs /srv/private rw", unproven },
+		{ "orangefs tcp://server/export rw", unproven },
 		{ "tmpfs none rw", in_memory },
 		{ "nfs4 server:/export rw,vers=4.2", remote },
 		{ "fuse.sshfs host: rw", remote },
@@ -149,6 +153,19 @@ static void test_risks(void)
 	}
 }
 
+/* The mount of a memfd is not in mountinfo, like the root of some chroots. */
+static void test_unlisted_mount(void)
+{
+	int fd = memfd_create("journal", 0);
+
+	capture();
+	durability_warn("journal", fd, NULL);
+	release();
+	tap_ok(strstr(printed, "(unidentified) that is not known to keep"),
+	       "a file system that cannot be identified causes a warning");
+	close(fd);
+}
+
 int main(void)
 {
 	char directory[] = "/tmp/paxosctl-backing-XXXXXX";
@@ -158,6 +175,7 @@ int main(void)
 	test_new_files();
 	test_existing_files();
 	test_risks();
+	test_unlisted_mount();
 	tap_ok(!unlink("new") && !unlink("old") && !unlink("link") && !rmdir(directory),
 	       "no other file was left behind");
 	return tap_done();

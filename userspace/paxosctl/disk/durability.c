@@ -36,11 +36,14 @@ static const char no_checksums[] =
 	"is mounted without checksums, so a mirror can return stale data and lose values; "
 	"a file that is created under this option never gets them";
 static const char hidden[] = "does not show whether its upper layer is durable";
+static const char unproven[] = "is not known to keep flushed writes through a power failure";
 
+/* A type that is not listed is unproven. */
 static const struct {
 	const char *pattern;
 	const char *risk;
 } types[] = {
+	{ "ext[234]", NULL }, { "xfs", NULL },
 	{ "*tmpfs", in_memory }, { "ramfs", in_memory }, { "rootfs", in_memory },
 	{ "nfs*", remote }, { "cifs", remote }, { "smb3", remote }, { "9p", remote },
 	{ "ceph", remote }, { "afs", remote }, { "lustre", remote }, { "vboxsf", remote },
@@ -114,7 +117,7 @@ static bool find_mount_at(const char *path, struct mount *mount)
 	return found;
 }
 
-/* NULL: no risk is known.  @depth counts the overlays above @mount. */
+/* NULL: the file system is known to be durable.  @depth counts the overlays above @mount. */
 static const char *mount_risk(struct mount *mount, unsigned int depth)
 {
 	char *option, *upper = NULL;
@@ -141,7 +144,7 @@ static const char *mount_risk(struct mount *mount, unsigned int depth)
 	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
 		if (!fnmatch(types[i].pattern, mount->type, 0))
 			return types[i].risk;
-	return NULL;
+	return unproven;
 }
 
 static bool lacks_checksums(int fd)
@@ -178,7 +181,7 @@ void durability_warn(const char *path, int fd, const struct paxos_super *source)
 {
 	static dev_t warned;
 	struct mount mount = { 0 };
-	const char *risk = NULL;
+	const char *risk = unproven;
 	struct stat status;
 
 	if (fstat(fd, &status) || status.st_dev == warned)
@@ -193,7 +196,8 @@ void durability_warn(const char *path, int fd, const struct paxos_super *source)
 		warning("%s is on a Btrfs of several disks with the checksum crc32c, which cannot detect a stale block of a journal before log format 5, so a mirror can lose acknowledged values; unless the group is still forming, upgrade all hosts and run 'paxosctl upgrade finalize GROUP', and replace the node if a disk of the mirror is absent before then",
 			path);
 	} else if (risk) {
-		warning("%s is on a file system (%s) that %s" USE_OTHER, path, mount.type, risk);
+		warning("%s is on a file system (%s) that %s" USE_OTHER, path,
+			mount.type ?: "unidentified", risk);
 		warned = status.st_dev;
 	}
 	free(mount.line);
