@@ -57,24 +57,26 @@ static int flush_and_fsync(struct file *file, loff_t start, loff_t end, int data
  */
 static const struct file_operations flushing_ops = { .fsync = flush_and_fsync };
 
+/*
+ * No fsync is trusted to flush the disk, except that of a recent XFS.  Btrfs names no disk, and
+ * flushes its own.  paxosctl warns about every file system that names none.
+ */
 static bool needs_flush(const struct super_block *sb)
 {
-	return sb->s_magic == EXT4_SUPER_MAGIC ||
-	       (sb->s_magic == XFS_SUPER_MAGIC && !PAXOS_XFS_ALWAYS_FLUSHES);
+	return sb->s_bdev && !(sb->s_magic == XFS_SUPER_MAGIC && PAXOS_XFS_ALWAYS_FLUSHES);
 }
 
-/* Make a write without IOCB_DSYNC durable. */
-static int sync_file(const struct paxos_file_writer *writer)
+/* Make all earlier writes to the file durable. */
+static int sync_file(const struct paxos_file_writer *writer, int datasync)
 {
-	struct super_block *below;
-	int err;
-
-	if (writer->flags & IOCB_DSYNC)
-		return 0;
-	err = vfs_fsync(writer->file, 0);
 	/* An overlay passes the fsync on to its upper layer, with that layer's faults. */
-	below = d_real_inode(writer->file->f_path.dentry)->i_sb;
-	return err || !needs_flush(below) ? err : blkdev_issue_flush(below->s_bdev);
+	struct super_block *below = d_real_inode(writer->file->f_path.dentry)->i_sb;
+	int err = vfs_fsync(writer->file, datasync);
+
+	if (err || writer->file->f_op == &flushing_ops || !needs_flush(below))
+		return err;
+	/* After an emergency remount, an fsync may succeed without writing anything. */
+	return sb_rdonly(below) ? -EROFS : blkdev_issue_flush(below->s_bdev);
 }
 
 /* Rule 1.  Returns 0 if all of @bio is durable. */
@@ -86,6 +88,7 @@ static int write_bio(struct paxos_file_writer *writer, struct bio *bio)
 	struct iov_iter iter;
 	struct kiocb iocb;
 	ssize_t written;
+	int err;
 
 	iov_iter_bvec(&iter, WRITE, bio->bi_io_vec, bio->bi_vcnt, bytes);
 	init_sync_kiocb(&iocb, file);
@@ -97,12 +100,13 @@ static int write_bio(struct paxos_file_writer *writer, struct bio *bio)
 	if (written < 0)
 		return written;
 	if (written != bytes) {
-		pr_err_ratelimited("%pD: only %zd of %zu bytes were written; is the file system full?\n",
+		pr_err_ratelimited("%pD: only %zd of %zu bytes were written; is the file system or a quota full?\n",
 				   file, written, bytes);
 		return -EIO;
 	}
+	err = writer->flags & IOCB_DSYNC ? 0 : sync_file(writer, 0);
 	/* The fsync of another user of the file may have consumed the error of this write. */
-	return sync_file(writer) ?: filemap_check_wb_err(file->f_mapping, since);
+	return err ?: filemap_check_wb_err(file->f_mapping, since);
 }
 
 static struct bio *next_bio(struct paxos_file_writer *writer)
@@ -127,9 +131,13 @@ static void write_bios(struct work_struct *work)
 	while ((bio = next_bio(writer))) {
 		int err = write_bio(writer, bio);
 
-		/* Other errors have their own meanings for a journal. */
-		if (err)
-			bio->bi_status = err == -ENOSPC ? BLK_STS_NOSPC : BLK_STS_IOERR;
+		if (err) {
+			pr_err_ratelimited("%pD: a write to the file failed: error %d (%pe)\n",
+					   writer->file, -err, ERR_PTR(err));
+			/* Other errors have their own meanings for a journal. */
+			bio->bi_status = err == -ENOSPC || err == -EDQUOT ? BLK_STS_NOSPC :
+									    BLK_STS_IOERR;
+		}
 		bio_endio(bio);
 	}
 	current_restore_flags(flags, PF_LOCAL_THROTTLE | PF_MEMALLOC_NOIO);
@@ -222,12 +230,12 @@ int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *jou
 	if (err <= 0)
 		return err;
 	/* Every later write is durable by itself, so this is all that REQ_PREFLUSH needs. */
-	err = open_writer(writer, file) ?: vfs_fsync(writer->file, 1);
+	err = open_writer(writer, file) ?: sync_file(writer, 1);
 	if (err)
 		return err;
 	paxos_journal_set_writer(journal, submit_write, writer);
 	pr_info("%s: commits use %s\n", paxos_journal_device(journal),
-		writer->flags & IOCB_DIRECT ? "direct I/O" : "fsync");
+		writer->flags & IOCB_DIRECT ? "direct I/O if the file system allows it" : "fsync");
 	return 0;
 }
 

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck disable=SC2154 # lib.sh sets key_file
 # A journal in a file: what reaches the disk for each commit, partial writes, and Btrfs's mirrors.
-# The guest needs mkfs.ext4, e4defrag, chattr, xfs_io, and the files that lab/xfs-files and
-# lab/btrfs-files list.
+# The guest needs mkfs.ext4, e4defrag, chattr, xfs_io, xfs_quota, the module vfat, and the files that
+# lab/xfs-files and lab/btrfs-files list.
 
 export DM_DISABLE_UDEV=1
 file=/mnt/kv.img
@@ -21,17 +21,20 @@ end_node() {
 	while grep -q ' /mnt ' /proc/mounts; do comes_true 5 umount /mnt || return; done
 } >/dev/null 2>&1
 
-# Print the requests that the disk gets for each of 20 commits, as in "W F F" or "WF".
-requests() { # disk
-	local i major minor
+# Print the requests that the disk gets during a command, as in "W F F" or "WF".
+requests_of() { # disk, command...
+	local major minor
 	IFS=: read -r major minor <"/sys/block/${1#/dev/}/dev"
-	for i in {1..20}; do
-		echo "dev == $((major << 20 | minor))" >$traces/events/block/block_rq_issue/filter
-		: >$traces/trace
-		paxosctl propose kv "value $i" >/dev/null && sleep 0.01 || return
-		awk '/block_rq_issue/ { sub(/.*issue: [0-9,]+ /, "")
-			printf "%s ", $1 ~ /^WF/ ? "WF" : substr($1, 1, 1) } END { print "" }' $traces/trace
-	done
+	echo "dev == $((major << 20 | minor))" >$traces/events/block/block_rq_issue/filter
+	: >$traces/trace
+	"${@:2}" >/dev/null && sleep 0.01 || return
+	awk '/block_rq_issue/ { sub(/.*issue: [0-9,]+ /, "")
+		printf "%s ", $1 ~ /^WF/ ? "WF" : substr($1, 1, 1) } END { print "" }' $traces/trace
+}
+
+requests() { # disk
+	local i
+	for i in {1..20}; do requests_of "$1" paxosctl propose kv "value $i" || return; done
 }
 
 # Each commit must end durably.  Most must cost just the usual requests; the others meet the file
@@ -43,6 +46,24 @@ commits_with() { # usual requests, disk, mount options or "overlay", type, mkfs'
 	new_node && sync && requests "$2" >/tmp/requests || return
 	sort /tmp/requests | uniq -c
 	lacks '^$|W $' cat /tmp/requests && (($(grep -cxE "$1 " /tmp/requests) >= 15))
+}
+
+# Busybox has this program under another name.
+mkfs.vfat() { mkdosfs "${!#}"; }
+
+# On FAT, the fsyncs of paxosctl and of the module flush the disk.  The third flush is the module's.
+flushes_before_recovery() {
+	paxosctl down kv && sync && requests_of $without_fua run_node 2>/tmp/warnings >/tmp/requests &&
+		tr -d 'R ' </tmp/requests | tee /dev/stderr | grep -q '^FFF'
+}
+
+# The fsync of ext4 then succeeds without writing.  The remount runs in the background.
+stops_after_an_emergency_remount() {
+	echo u >/proc/sysrq-trigger && comes_true 5 grep -q "^$without_fua .* ro[, ]" /proc/mounts &&
+		refuses 3 "outcome unknown" paxosctl propose kv unwritten &&
+		dmesg | grep 'kv.img: a write to the file failed: error 30 ' && end_node &&
+		mount -t ext4 $without_fua /mnt && file=/mnt/upper/kv.img run_node &&
+		is 20 eval 'paxosctl learn kv --raw | grep -c ^value'
 }
 
 # The page cache must not keep what a reader saw before a direct write.
@@ -97,6 +118,16 @@ survives_a_full_disk() {
 	refuses 0 '"reason_code":"disk-failed"' paxosctl -j status kv &&
 		rm /mnt/filler* && sync && paxosctl down kv && run_node &&
 		paxosctl learn kv --raw | head -n "$(wc -l </tmp/acknowledged)" | cmp - /tmp/acknowledged
+}
+
+# The file has no blocks of its own after the copy, and its owner may not allocate any.
+reports_an_exceeded_quota() {
+	mkfs.xfs -qfK $with_fua && mount -t xfs -o uquota $with_fua /mnt && new_node &&
+		chown 1000 $file && xfs_io -fc "reflink $file" /mnt/copy &&
+		xfs_quota -x -c 'limit -u bhard=1m 1000' /mnt &&
+		refuses 3 "outcome unknown" paxosctl propose kv refused &&
+		dmesg | grep 'kv.img: a write to the file failed: error 122 ' &&
+		refuses 0 "No space left on device" paxosctl status kv
 }
 
 # The next batch covers a hole that the full file system cannot fill.
@@ -184,6 +215,17 @@ ok "without FUA, ext4 without a journal is flushed too" \
 	commits_with "W F( W)?( F)?" $without_fua rw "${no_journal[@]}"
 end_node
 ok "so is an overlay on it" commits_with "(W )+F( F)?" $without_fua overlay "${no_journal[@]}"
+ok "an emergency remount under the overlay stops the node, and loses nothing" \
+	stops_after_an_emergency_remount
+end_node
+# The fsync of FAT flushes, unlike that of JFS, but the module knows neither.
+ok "an unknown file system gets the module's flush after its own" \
+	commits_with "(W )+F F" $without_fua umask=177 vfat
+ok "it is also flushed before recovery writes to it" flushes_before_recovery
+ok "paxosctl warns about it" grep "(vfat) that is not known to keep" /tmp/warnings
+end_node
+ok "a commit to Btrfs ends in that file system's own flush" \
+	commits_with "(W )+F (W )+F" $without_fua rw btrfs -fK
 end_node
 ok "without FUA, a commit to XFS is a write and a flush, or two before Linux 6.1" \
 	commits_with "W F( F)?" $without_fua rw xfs -fK
@@ -191,6 +233,8 @@ end_node
 echo 0 >$traces/events/block/block_rq_issue/enable
 
 ok "a full XFS under a copied journal loses nothing" survives_a_full_disk
+end_node
+ok "an exceeded quota is reported as such" reports_an_exceeded_quota
 end_node
 ok "a partial write is not acknowledged" refuses_a_partial_write
 end_node
