@@ -116,7 +116,7 @@ static void explain_disk(const struct paxos_group *group, struct paxos_view *vie
 			   paxos_journal_bdev(group->journal));
 	else if (err)
 		set_reason(view, PAXOS_REASON_DISK_FAILED,
-			   "suspended: a write failed, error %d; restart the group after repairing %s",
+			   "suspended: a write failed, error %d; see dmesg, and restart the group once it can write to %s",
 			   -err, device);
 }
 

@@ -23,6 +23,7 @@ modules="virtio_pci virtio_blk virtio_net virtio_console virtio_scsi sd_mod
 	 veth tun bridge dummy vrf sch_netem sch_prio sch_tbf sch_htb cls_u32 cls_matchall act_mirred act_pedit
 	 nf_tables nft_nat nft_masq nft_chain_nat
 	 null_blk brd loop overlay ext4 dm-mod dm-flakey dm-log-writes dm-delay dm-dust dm-thin-pool
+	 vfat nls_cp437 nls_ascii
 	 libcrc32c crc32c_generic crc32c-intel libchacha20poly1305 ipv6"
 # Busybox has no such, or smaller ones; and its nsenter would start its own small ip and tc.
 programs="ip tc dmsetup nsenter chrt comm"

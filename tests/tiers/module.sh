@@ -36,8 +36,8 @@ add_tier lab files 50 "Nodes on files, and the sandbox: locking, cleanup after k
 	frozen file systems."
 add_tier ci datasync 60 "A commit to a file takes one durable write. A write error, a partial write,
 	a freeze and a deletion stop the commits. A Btrfs mirror loses nothing."
-add_tier lab datasync-mutants 200 "The tier datasync exposes a module that omits the flush, the FUA
-	or the length check of a file's writes."
+add_tier lab datasync-mutants 260 "The tier datasync exposes a module that omits the flush, the FUA,
+	the fsync or the length check of a file's writes."
 add_tier lab startup 60 "Recovery time, compared with the disk's read speed. Size: 100,000 slots;
 	with LONG=1, a million."
 add_tier none steady 150 "Under a constant load that every node can sustain, no node lags and the
@@ -157,7 +157,7 @@ datasync_on() { # kernel
 	files=$({ tests/lab/xfs-files "$1" && tests/lab/btrfs-files "$1"; } | sed 's/^/--file=/')
 	# shellcheck disable=SC2086 # several words
 	in_guest "$1" full 900 "datasync filesystems" --virtual-time --file /sbin/mkfs.ext4:/bin/ \
-		--file=/usr/sbin/{xfs_io,e4defrag}:/bin/ --file /usr/bin/chattr:/bin/chattr-full $files
+		--file=/usr/sbin/{xfs_io,xfs_quota,e4defrag}:/bin/ --file /usr/bin/chattr:/bin/chattr-full $files
 }
 
 tier_datasync() { datasync_on stock; }
@@ -173,6 +173,7 @@ fails_datasync() { # mutant, the test that must fail
 tier_datasync-mutants() {
 	fails_datasync no-flush "without FUA, ext4 without a journal" &&
 		fails_datasync no-fdatasync "with FUA, a commit to ext4" &&
+		fails_datasync no-fsync "a commit to Btrfs" &&
 		fails_datasync no-length-check "a partial write"
 }
 

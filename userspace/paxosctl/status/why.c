@@ -613,7 +613,7 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 	if (status->state != PAXOS_STATE_SUSPENDED)
 		return false;
 	if (status->disk_error)
-		say(list, "a write to %s failed %s ago (%s): repair the device, but keep its contents",
+		say(list, "a write to %s failed %s ago (%s): dmesg has the original error; if you repair the device, keep its contents",
 		    status->device, text_age(status->state_ms, age), strerror(status->disk_error));
 	say_restart(list, status, "after correcting the cause (see dmesg)");
 	return true;
