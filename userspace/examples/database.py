@@ -105,6 +105,16 @@ def check_integrity(db: sqlite3.Connection, table: str | None = None) -> set[str
     return stale
 
 
+def is_plain(db: sqlite3.Connection, index: str, version: int) -> bool:
+    """Only damage is known to make such an index stale. For quotes, see Version3.execute()."""
+    return not db.execute(
+        """SELECT 1 FROM sqlite_schema s, pragma_index_list(s.tbl_name) l, pragma_index_info(s.name) i
+           LEFT JOIN pragma_table_xinfo(s.tbl_name) c ON c.cid = i.cid
+           WHERE s.name = :index AND l.name = :index AND (l.partial OR i.cid < 0 OR c.hidden
+               OR c.dflt_value IS NOT NULL OR (:version < 3 AND instr(s.sql, '"')))""",
+        {"index": index, "version": version}).fetchall()
+
+
 def check_snapshot(path: str) -> set[str]:
     with closing(connect(path, "ro&immutable=1")) as db:    # creates no -wal file
         return check_integrity(db)
@@ -181,6 +191,11 @@ class Database(paxos.DiskStateMachine[str]):
                 db.executescript(SCHEMA)
             self.file = os.stat(path)
             self.use(open_writer(path))
+            for index in sorted(self.stale):
+                if is_plain(db, index, self.writer.version):
+                    raise Damaged(f"the index {index} does not match its table")
+                print(f"database: the index {index} is stale, so this host's rows could be wrong",
+                      file=sys.stderr)
 
     @contextmanager
     def intact(self, use: bytes | None = None) -> Iterator[None]:
@@ -202,6 +217,7 @@ class Database(paxos.DiskStateMachine[str]):
         try:
             with self.wal.lock, closing(connect(self.path, "rw")) as db:
                 db.execute(f"REINDEX main.{quote(index)}")
+            print(f"database: rebuilt the stale index {index} on this host", file=sys.stderr)
         except sqlite3.Error as error:
             print(f"database: cannot rebuild the index {index}: {error}", file=sys.stderr)
 
@@ -393,6 +409,8 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
                 await write(request | {"sequence": 2, "write": []})
                 if "error" in json.loads(reply):    # it may only exceed the limits of a write
                     database.rebuild_here(index)
+                else:
+                    print(f"database: rebuilt the stale index {index} on all hosts", file=sys.stderr)
                 database.stale.discard(index)
 
     async def reindex_while_idle() -> None:

@@ -332,13 +332,17 @@ async def a_disk_that_is_full_before_the_limit_gives_the_same_reply():
     assert len(replies) == 1 and "at most 2 MiB" in replies.pop()
 
 
-async def damage(hosts, node, name, lost_write):
+# An index on a column with a default can be stale without damage, so a start rebuilds it.
+TABLE = "CREATE TABLE t(n DEFAULT 0, m)"
+
+
+async def damage(hosts, node, name, lost_write, schema=(TABLE, "CREATE INDEX i ON t(n)")):
     """Zero the page of the table t or its index i, or undo the last write to it."""
     async def checkpoint():
         await hosts.read("SELECT 1", node)
         hosts.machines[node].db.executescript("PRAGMA wal_checkpoint(TRUNCATE); PRAGMA shrink_memory")
 
-    await hosts.write("CREATE TABLE t(n, m)", "CREATE INDEX i ON t(n)")
+    await hosts.write(*schema)
     [[page]] = await hosts.read(f"SELECT rootpage FROM sqlite_schema WHERE name = '{name}'", node)
     await checkpoint()
     with open(hosts.path(node), "r+b") as file:
@@ -399,6 +403,67 @@ async def a_damaged_database_does_not_start_and_is_rebuilt():
 
 
 @case
+async def a_lost_write_under_a_plain_index_stops_only_its_host_at_a_start():
+    layouts = (["CREATE TABLE t(n UNIQUE, m DEFAULT 0)"],
+               ["CREATE TABLE t(n PRIMARY KEY, m) WITHOUT ROWID", "CREATE INDEX i ON t(m)"],
+               [TABLE, "CREATE INDEX i ON t(n)", 'CREATE INDEX j ON "t"("m")'])
+    for schema, order in itertools.product(layouts, [(1, 2), (2, 1)]):
+        async with pair() as hosts:
+            await damage(hosts, 2, "t", lost_write=True, schema=schema)
+            with expected_differences():
+                for node in order:
+                    await hosts.stop(node)
+            for node in order * 2:
+                if node == 2:
+                    with check.assertRaisesRegex(sqlite3.Error, r"2.db is damaged \(the index "):
+                        await hosts.start(2)
+                elif 1 not in hosts.tasks:
+                    await hosts.start(1)
+            equal(await hosts.write("SELECT * FROM t NOT INDEXED"), [[1, 2]])
+
+
+@case
+async def any_other_stale_index_is_named_and_rebuilt_at_a_start():
+    for column, index in (("n", "t(n + 1)"), ("n", "t(n) WHERE m"), ("n DEFAULT 0", "t(m, n)"),
+                          ("n, g AS (n + 1)", "t(g)")):
+        async with pair() as hosts:
+            await damage(hosts, 2, "i", lost_write=True,
+                         schema=[f"CREATE TABLE t({column}, m)", f"CREATE INDEX i ON {index}"])
+            with contextlib.redirect_stderr(io.StringIO()) as errors:
+                await hosts.restart(2)
+                equal(await hosts.read("PRAGMA integrity_check"), [["ok"]])
+            check.assertRegex(errors.getvalue(), "index i is stale.*\n.*index i on all hosts")
+
+
+@case
+async def an_index_that_precedes_its_column_under_older_rules_is_rebuilt_at_a_start():
+    for release in released(), released_4():
+        async with running(release) as hosts:
+            await hosts.write("CREATE TABLE t(n)", "INSERT INTO t VALUES (1)",
+                              'CREATE INDEX i ON t("email")')
+            await hosts.write("ALTER TABLE t ADD email")
+            await hosts.restart(1)
+            equal(await hosts.read("SELECT n FROM t INDEXED BY i WHERE email IS NULL", 1), [[1]])
+
+
+@case
+async def hosts_that_all_have_a_stale_plain_index_start_after_a_manual_rebuild():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(n)", "CREATE INDEX i ON t(n)", "INSERT INTO t VALUES (1)")
+        await hosts.read("SELECT 1")
+        for node in 1, 2:
+            await hosts.stop(node)
+            behind_the_index(hosts.path(node), "UPDATE t SET n = 2")
+        for node in 1, 2:
+            with check.assertRaisesRegex(sqlite3.Error, "the index i does not match"):
+                await hosts.start(node)
+            with contextlib.closing(sqlite3.connect(hosts.path(node))) as db:
+                db.execute("REINDEX")
+            await hosts.start(node)
+        equal(await hosts.read("SELECT n FROM t WHERE n = 2"), [[2]])
+
+
+@case
 async def damage_stops_a_running_server():
     for request in ({"snapshot": True}, {"read": ["SELECT m FROM t WHERE n = 1"]},
                     transaction("INSERT INTO t VALUES (3, 4)", client="b")):
@@ -441,8 +506,7 @@ async def a_stale_index_of_one_host_is_rebuilt_before_it_is_read():
 async def wrong_rows_that_look_like_a_stale_index_are_neither_served_nor_sent():
     for request in None, {"snapshot": True}, transaction("DELETE FROM t WHERE m = 0", client="b"):
         async with pair() as hosts:
-            await hosts.write("CREATE TABLE t(n, m)", "CREATE INDEX i ON t(n)",
-                              "INSERT INTO t VALUES (1, 2)")
+            await hosts.write(TABLE, "CREATE INDEX i ON t(n)", "INSERT INTO t VALUES (1, 2)")
             await hosts.restart(1)      # so that it is confirmed
             await hosts.read("SELECT 1", 1)
             await hosts.read("SELECT 1")
@@ -475,8 +539,7 @@ async def wrong_rows_are_not_sent_although_their_index_was_stale_at_the_start():
 async def stale_everywhere(*programs, index="INDEX"):
     """The rows are (1, 1) and (1, 2), but the index finds only the first for n = 1."""
     async with running(*programs) as hosts:
-        await hosts.write("CREATE TABLE t(n, m)", f"CREATE {index} i ON t(n)",
-                          "INSERT INTO t VALUES (1, 1), (2, 2)")
+        await hosts.write(TABLE, f"CREATE {index} i ON t(n)", "INSERT INTO t VALUES (1, 1), (2, 2)")
         for node in hosts.tasks:
             await hosts.read("SELECT 1", node)
         for node in hosts.tasks:
@@ -540,9 +603,10 @@ async def all_hosts_rebuild_a_stale_index_at_the_same_slot():
 @case
 async def a_write_that_fails_on_a_stale_index_stops_no_host():
     async with stale_everywhere(database, database) as hosts:
-        with expected_differences():
+        with expected_differences(), contextlib.redirect_stderr(io.StringIO()) as errors:
             equal(await repeat(hosts, 1, **transaction("DELETE FROM t WHERE m = 2 RETURNING m")),
                   {"rows": [[[2]]]})
+        assert "rebuilt the stale index i on this host" in errors.getvalue()
         equal(await repeat(hosts, 2, read=["PRAGMA integrity_check"]), {"rows": [[["ok"]]]})
 
 
@@ -943,12 +1007,13 @@ def main():
         if "".join(sys.argv[1:]) not in name:
             continue
         try:
-            asyncio.run(function())
+            with contextlib.redirect_stderr(errors := io.StringIO()):
+                asyncio.run(function())
             tap.ok(name)
         except unittest.SkipTest as reason:
             tap.skip(name, reason)
         except Exception:
-            tap.fail(name, traceback.format_exc())
+            tap.fail(name, errors.getvalue() + traceback.format_exc())
     sys.exit(tap.finish())
 
 
