@@ -71,7 +71,7 @@ CASE(verify_a_storage_that_differs_is_never_served)
 	expect(b->error, -EILSEQ);
 	require(read->error == -EILSEQ && write->error == -EILSEQ && snapshot->error == -EILSEQ);
 	require(!b->saves && reports_differ(a, b));
-	require(strstr(node_of(b)->report.report.error, "delete the file"));
+	require(strstr(node_of(b)->report.report.error, "its directory; see its log for the rest"));
 	expect(finish(host_submit(a, 100)), 0);
 
 	await(reason_has(a, "differed from that of node 2"));

@@ -18,6 +18,7 @@
 #define REPORT_US ((IPC_REPORT_MS - SESSION_TICK_MS) * 1000)
 #define WATCH_US (2 * REPORT_US)	/* a crash was at most one period after the last report */
 #define UNFINISHED "has not finished " REPORTER_APPLYING
+#define SEE_LOG "; see its log for the rest"
 #define EARLIER "earlier, "		/* so that the new process does not count as failed */
 
 static const struct ipc_claim *find_report(const struct ipc_claim *claims, unsigned int count,
@@ -136,6 +137,15 @@ void reporter_advance(struct reporter *reporter, uint64_t applied)
 	transmit(reporter, now);
 }
 
+/* Marks a text that did not fit.  Half a clause could be wrong advice, so drop that too. */
+static void mark_cut(char error[PAXOS_REASON_MAX + 1])
+{
+	char *end = error + PAXOS_REASON_MAX - strlen(SEE_LOG);
+
+	*end = '\0';
+	strcpy(strrchr(error, ';') ?: end, SEE_LOG);
+}
+
 /* A program can outlive the failure of its handle, and must not look busy then. */
 void reporter_close(struct reporter *reporter, uint64_t applied, const char *why)
 {
@@ -144,8 +154,9 @@ void reporter_close(struct reporter *reporter, uint64_t applied, const char *why
 	reporter->sent.applied = applied;
 	reporter->sent.ready = false;
 	reporter->sent.unapplied = 0;
-	snprintf(reporter->sent.error, sizeof(reporter->sent.error), "%s%s",
-		 is_last(why) ? "" : REPORTER_FAILED ": ", why);
+	if (snprintf(reporter->sent.error, sizeof(reporter->sent.error), "%s%s",
+		     is_last(why) ? "" : REPORTER_FAILED ": ", why) > PAXOS_REASON_MAX)
+		mark_cut(reporter->sent.error);
 	transmit(reporter, 0);
 	reporter->session = NULL;
 }

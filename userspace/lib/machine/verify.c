@@ -312,7 +312,6 @@ static void conclude(struct paxos *paxos)
 	if (!last->refused || !checks_storage(paxos))
 		return;
 	machine_report(paxos);
-	/* A report cuts off the text, which must not leave the advice to delete a shorter path. */
 	machine_fail(paxos, -EILSEQ,
 		     REFUSED_NOW " from that of node %u at slot %" PRIu64
 		     "%s: move the wrong one aside with its directory; if this one is right, also delete the file "
