@@ -407,6 +407,38 @@ cron_job_runs_once() {
 	lead 2 && in_cgroup a cron_job 1 && cut_off 1 && sleep 25 && in_cgroup b cron_job 2 && is 1 cat ran
 }
 
+keeper_is_named() {
+	in_cgroup a cron_job 1 && refuses 2 paxos-keeper px 1 group del kv && pid_of a paxos-keeper | grep .
+}
+
+reports_failed_disk() { comes_true 40 is disk-failed field "$1" reason_code; } # node
+
+# The disks must be idle first, or a write would suspend their nodes.
+fail_disks() { # node...
+	local node
+	sleep 5
+	for node; do flakey "$node" | remap "$node" || return; done
+	for node; do reports_failed_disk "$node" || return; done
+}
+
+failed_disk_leaves_the_job() {
+	local status=0
+	lead 3 && fail_disks 1 && refuses 4 'disk of this node' in_cgroup a cron_job 1 &&
+		in_cgroup b cron_job 2 && is 2 cat ran || status=1
+	kill_job a && heal 1 && restart_node 1 && return $status
+}
+
+# The nodes have yet to repeat their tests.
+shared_storage_returns() {
+	fail_disks 1 2 3 && sleep 1 && devices_up 3 && is disk-failed field 1 reason_code &&
+		in_cgroup a cron_job 1 && is 1 cat ran
+}
+
+overwritten_disk_runs_the_job() {
+	dd if=/dev/zero of="$(raw_of 1)" bs=1M oflag=direct 2>/dev/null
+	reports_failed_disk 1 && in_cgroup a cron_job 1 && is 1 cat ran
+}
+
 exports() { # node held standbys
 	px "$1" stats kv --prometheus | grep '^paxos_lock_.*lock="x"' >metrics
 	is "$2 $3" awk '{ printf "%s%s", (NR > 1 ? " " : ""), $2 }' metrics
@@ -500,8 +532,12 @@ scenario "standby warns if the group needs the host" standby_without_a_tie_break
 scenario "standby applies to other users, whatever the umask" standby_ignores_the_umask
 scenario "without a quorum, the probe fails and a killed holder is not listed" stale_probe
 scenario "--min-hold outlasts the failure of the host" cron_job_runs_once
+scenario "a node that --min-hold keeps from stopping names the keeper" keeper_is_named
+quick_scenario "a host with a failed disk leaves a cron job to the others" failed_disk_leaves_the_job
+scenario "the job runs as soon as the disks of all hosts work again" shared_storage_returns
 scenario "the metrics show a lock without a standby or a holder" metrics_name_the_lock
 needs freezer scenario "a killed holder that cannot exit does not count" metrics_show_a_stuck_holder
 scenario "the list has ages and local pids" lists_details
 scenario "a host that was away across a trim can move a lock" notes_survive_a_trim
+scenario "overwritten superblocks do not keep a host from running a job" overwritten_disk_runs_the_job
 end_locks

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "../../lib/health.h"
 #include "../cli/output.h"
 #include "../cli/systemd.h"
 #include "acquire.h"
@@ -174,6 +175,45 @@ static int await_grant(const struct lock_attempt *attempt, uint64_t *token)
 	}
 }
 
+/* The node's next write would suspend it.  Overwritten superblocks do not make a write fail. */
+static bool fails_next_write(const struct ipc_status *status)
+{
+	return status->state == PAXOS_STATE_OK && status->reason_code == PAXOS_REASON_DISK_FAILED &&
+	       !strstr(status->reason, "overwritten superblocks");
+}
+
+static bool peers_have_quorum(const struct ipc_status *status)
+{
+	unsigned int votes = 0;
+
+	for (unsigned int i = 0; i < status->peers; i++)
+		votes += status->peer[i].can_vote;
+	return votes >= quorum_need(status);
+}
+
+/*
+ * The peers would grant the lock to a node that cannot use it, and other hosts with -n would skip
+ * the job.  If the peers need this node's vote, no job is saved by refusing, and the disks may work
+ * again.  The status is optional, because a unit may forbid netlink.
+ */
+static int check_disk(const struct lock_request *request)
+{
+	char problem[IPC_PROBLEM_MAX];
+	struct ipc_status status;
+	int error;
+	struct ipc *ipc = ipc_open(&error, problem);
+
+	if (!ipc)
+		return EXIT_DONE;
+	error = ipc_status(ipc, request->group, &status);
+	ipc_free(ipc);
+	if (error || !fails_next_write(&status) || !peers_have_quorum(&status))
+		return EXIT_DONE;
+	return fail(EXIT_UNHEALTHY,
+		    "cannot get lock %s: the disk of this node of group %s has failed; see paxosctl status %s",
+		    request->name, request->group, request->group);
+}
+
 int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 {
 	const struct lock_request *request = attempt->request;
@@ -190,6 +230,9 @@ int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 	*token = 0;
 	code = await_fitness(attempt, &fit);
 	if (!fit)
+		return code;
+	code = request->wait_ms ? EXIT_DONE : check_disk(request);
+	if (code)
 		return code;
 	snprintf(acquire.name, sizeof(acquire.name), "%s", request->name);
 	fd = ioctl(device, PAXOS_LOCK_ACQUIRE, &acquire);

@@ -61,7 +61,7 @@ int lock_detach(const char *group, bool *done)
 		usleep(DETACH_RETRY_MS * 1000);
 	if (error == -EBUSY)
 		return fail(EXIT_REFUSED,
-			    "group %s is in use: commands on this node hold or wait for its locks; stop them first (see paxosctl locks %s)",
+			    "group %s is in use: commands on this node hold or wait for its locks; stop them first (see paxosctl locks %s); if one with --min-hold has ended, wait until its process paxos-keeper exits",
 			    group, group);
 	if (error)
 		return fail(ipc_exit_status(error), "cannot detach group %s from paxos_lock: %s",
