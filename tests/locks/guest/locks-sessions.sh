@@ -1,26 +1,36 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# Commands that systemd moves into a session or a scope.  systemd runs in its own PID, mount and
-# cgroup namespaces, on the root file system that the script session-root makes.
+# Commands that systemd moves into a session or a scope, and the guide's scheduled jobs.  systemd runs
+# in its own PID, mount and cgroup namespaces, on the root file system that session-root makes.
+# shellcheck disable=SC2086 # $root is one word, and the options of the cron job are several
 
 . ./locks/locks-lib.sh
 
 root=/sessions
 
-start_systemd() {
-	mkdir $root /sys/fs/cgroup/systemd && mount -t tmpfs -o mode=755 none $root &&
+# systemd derives from the boot id at which second of a minute it prefers to fire timers.
+boot_id() { # that second
+	local us
+	printf -v us %08x $(($1 * 1000000))
+	echo "${us:6:2}${us:4:2}${us:2:2}${us:0:2}-0000-4000-0000-000000004000"
+}
+
+start_systemd() { # second for boot_id
+	mkdir $root /sys/fs/cgroup$root && mount -t tmpfs -o mode=755 none $root &&
 		tar -C $root -xf /root.tar && cp /selftests/bin/{paxosctl,witness} $root/usr/bin &&
 		mkdir -m 777 $root/netns $root/jobs && mount --rbind /run/netns $root/netns &&
 		mount --rbind /dev $root/dev && mount -t sysfs none $root/sys || return
 	echo "paxos:x:$users:" >>$root/etc/group
-	(echo 0 >/sys/fs/cgroup/systemd/cgroup.procs && container=selftest exec unshare-full -pfmC sh -c \
+	boot_id "$1" >$root/boot_id
+	(echo 0 >/sys/fs/cgroup$root/cgroup.procs && container=selftest exec unshare-full -pfmC sh -c \
 		"cd $root && mount -t proc proc proc && mount -t cgroup2 none sys/fs/cgroup &&
+		mount --bind boot_id proc/sys/kernel/random/boot_id &&
 		mount --move . / && exec chroot . /lib/systemd/systemd --log-target=kmsg \
 		--default-standard-output=null") >/tmp/systemd.log 2>&1 &
-	eventually pidof systemd && eventually inside systemctl is-active systemd-logind
+	eventually inside systemctl is-active systemd-logind
 }
 
-inside() { /bin/nsenter -t "$(pidof systemd)" -m -p -C -r -w "$@"; }
+inside() { /bin/nsenter -t "$(head -n 1 /sys/fs/cgroup$root/init.scope/cgroup.procs)" -m -p -C -r -w "$@"; }
 
 # service JOB NODE PROPERTY ARGUMENT...: run paxosctl lock with these arguments as a service.
 service() {
@@ -69,7 +79,7 @@ master_crashes() { inside sh -c "kill -KILL $(<master)"; }
 
 # The file of the guide, without the lines that name the group's unit.
 drop_in() { # name
-	sed -n "\\|^# /etc/systemd/system/.*/$1\$|,/^\`/p" /locks.md | grep -v -e paxos@ -e '^`'
+	sed -n "\\|^# /etc/systemd/system.*/$1\$|,/^\`/p" /locks.md | grep -v -e paxos@ -e '^`'
 }
 
 packaged_unit() { # job node type command [KillMode]
@@ -102,12 +112,52 @@ worker_outlives_crash() {
 	inside systemctl kill --kill-who=main -s KILL a && follows b a && ((SECONDS - began < 20))
 }
 
+# Scheduled jobs
+
+install_timer() { # node
+	local units=$root/etc/systemd/system
+	drop_in report.timer >$units/report.timer &&
+		drop_in report.service | sed 's/ locks report / kv report /' >$units/report.service &&
+		echo "NetworkNamespacePath=/netns/n$1" >>$units/report.service &&
+		mkdir -p $root/usr/local/bin && : >$root/jobs/ran &&
+		printf '#!/bin/sh\necho %s >>/jobs/ran\n' "$1" >$root/usr/local/bin/report &&
+		chmod +x $root/usr/local/bin/report && inside systemctl enable --now report.timer
+}
+
+has_finished() {
+	is 1 inside systemctl show -P ExecMainCode report && is success inside systemctl show -P Result report
+}
+
+# The two hosts have one clock, but prefer seconds that are further apart than --min-hold.
+timer_runs_once() {
+	local began=$EPOCHSECONDS
+	root=/second start_systemd 55 && date -s 03:16:00 && install_timer 1 && root=/second install_timer 2 &&
+		sleep 125 && date -s @$((began + 125)) && has_finished && root=/second has_finished &&
+		is 1 grep -c '' <(cat $root/jobs/ran /second/jobs/ran)
+}
+
+cron_job() { # node --min-hold
+	local words
+	words=$(sed -n 's/^[0-9 *]* root paxosctl \(.*\) locks report -- .*/\1/p' /locks.md)
+	in_cgroup "cron$1" px "$1" ${words/--min-hold 30/--min-hold $2} kv x -c "echo $1 >>$records/ran"
+}
+
+# Host 2 starts 2 s late, and is without a quorum for most of the time that -n waits.
+shortest_hold_suffices() {
+	local extra late
+	extra=$(sed -n 's/.*--min-hold.* at least \([0-9]*\) s longer than.*/\1/p' /locks.md)
+	lead 3 && cut_off 2 && cron_job 1 $((2 + ${extra:-1})) && sleep 2 || return
+	cron_job 2 $((2 + ${extra:-1})) &
+	late=$!
+	sleep 3 && plug_in 2 && wait $late && is 1 cat ran
+}
+
 fenced() { # name, arguments of paxosctl lock...
 	scenario "$1 is killed before the next holder starts" with_services is_fenced_in_a_scope "${@:2}"
 }
 
 begin_locks "sessions"
-ok "systemd and logind start" start_systemd
+ok "systemd and logind start" start_systemd 5
 fenced "su" kv x -- su app -c 'witness run a'
 fenced "su with -F" -F kv x -- su app -c 'witness run a'
 fenced "a daemon that su has left behind" -F kv x -- su app -c 'witness run a &'
@@ -124,3 +174,5 @@ scenario "the guide's drop-in locks a sandboxed unit" with_services drop_in_work
 scenario "also one of Type=notify" with_services drop_in_works notify ''
 scenario "also one of Type=forking" with_services drop_in_works forking '&'
 scenario "a worker does not keep the lock after its master has crashed" with_services worker_outlives_crash
+scenario "the shortest --min-hold that the guide permits runs a cron job once" shortest_hold_suffices
+scenario "the guide's timer runs its job once" timer_runs_once
