@@ -139,4 +139,64 @@ temporary_address() {
 
 begin "IPv6 privacy addresses"
 ok "a new host returns after a reboot" temporary_address
+# resolves N=BYTE...: only these names exist, and hostN is 10.1.0.BYTE.  As on Debian, host1 is 127.0.1.1.
+resolves() {
+	local pair
+	echo "127.0.1.1 host1" >/etc/hosts
+	for pair; do echo "10.1.0.${pair#*=} host${pair%=*}" >>/etc/hosts; done
+}
+
+members_are() { is "$1" eval 'px 1 -b member list kv | sort -n | xargs'; }
+
+# Only the file of host 1 has names, and host 4 is not in it.
+transfer_by_name() {
+	resolves 2=2 3=3 4=4 && new_group && rebuild 4 && join 4 host2 && settled 4 1 &&
+		sed -i 's/= 10.1.0.\([23]\):/= host\1:/' "$(conf 1)" &&
+		is '{"group":"kv","leader":4}' on 1 -j leader transfer kv host4 &&
+		refuses 0 "node 2 is the leader" on 1 leader transfer kv 10.1.0.2:7400 &&
+		refuses 0 "node 1 is the leader" on 1 leader transfer kv host1
+}
+
+doubtful_names() {
+	resolves 2=4 3=9 5=5 && refuses 1 "can mean node 2 or node 4" on 1 member remove kv host2 &&
+		refuses 1 "is listed as node 3, but resolves to 10.1.0.9" on 1 member remove kv host3 &&
+		refuses 1 "is listed as node 3" on 1 member move kv host3 10.1.0.8 &&
+		refuses 5 "no member of group kv is at host5" on 1 member remove kv host5 &&
+		refuses 5 "no member" on 1 member remove kv 10.1.0.4:7401 &&
+		refuses 1 "cannot resolve host4" on 1 --idempotent member remove kv host4 &&
+		resolves 2=2 && refuses 1 "if you mean node 3" on 1 member remove kv host3 &&
+		members_are "1 2 3 4"
+}
+
+# Node 4 moves to the host of node 3, and gets another port.
+shared_host() {
+	resolves 2=2 3=3 4=4 && stop_node 4 && comes_true 10 refuses 0 unreachable px 1 member list kv &&
+		refuses 0 '"id":4' on 1 -j member move kv host4 host3:7401 &&
+		refuses 1 "can mean node 3 or node 4" on 1 member remove kv host3 &&
+		refuses 0 '"id":4' on 1 -j member remove kv host3:7401 &&
+		refuses 5 "no member" on 1 member remove kv host3:7401 &&
+		refuses 0 '"id":null' on 1 -j --idempotent member remove kv host3:7401 && members_are "1 2 3" &&
+		cut_off 1 && refuses 4 "no majority" on 1 -t 5 --idempotent member remove kv host4
+}
+
+renumbered_host() {
+	plug_in 1 && settled 3 1 && stop_node 3 && resolves 2=2 3=33 &&
+		refuses 0 "node 3 is at 10.1.0.33:7400" on 1 member move kv host3 host3
+}
+
+dead_name() {
+	resolves 2=2 && comes_true 10 refuses 0 unreachable px 1 member list kv &&
+		refuses 0 "node 3 is no longer a member" on 1 member remove kv HOST3 && members_are "1 2"
+}
+
+[ ! -e /etc/hosts ] || cp /etc/hosts /tmp/hosts.saved
+echo 'hosts: files' >/etc/nsswitch.conf
+begin "members by name"
+ok "leader transfer takes a name or an address" transfer_by_name
+ok "a name that is ambiguous, outdated or unknown changes nothing" doubtful_names
+ok "a port selects one of two members on a host, and a repetition removes no other" shared_host
+ok "member move takes a name that already has the new address" renumbered_host
+ok "a dead host is removed by a name that no longer resolves" dead_name
+rm /etc/hosts
+[ ! -e /tmp/hosts.saved ] || mv /tmp/hosts.saved /etc/hosts
 begin "end of enroll-inherit"

@@ -2,12 +2,13 @@
 /* Which members a joining host replaces, and in which role. */
 #include <endian.h>
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../cli/text.h"
 #include "../commands.h"
+#include "../group/lookup.h"
 #include "../group/profile.h"
-#include "../group/resolve.h"
 #include "plan.h"
 
 /* The port that all members use, in host order; 0 if they differ. */
@@ -20,24 +21,29 @@ static in_port_t common_port(const struct roster *roster)
 	return ntohs(roster->sponsor.v4.sin_port);
 }
 
-/* Parses --replace into a node id or an address. */
-static int parse_replaced(const struct host *host, struct conf_peer *named)
+/* Parses --replace into *@id, or marks its members in @lookup, which has the roster's order. */
+static int find_replaced(const struct host *host, uint16_t *id, struct lookup *lookup)
 {
+	const struct roster *roster = &host->roster;
+	char *text;
 	int code;
 
-	if (!host->replace || parse_node(host->replace, &named->node))
+	*lookup = (struct lookup) {
+		.listen = &roster->sponsor, .port = common_port(roster) ?: ADDRESS_DEFAULT_PORT,
+		.members = roster->members,
+	};
+	for (unsigned int i = 0; i < roster->members; i++)
+		lookup->member[i] = (struct lookup_member) {
+			.node = roster->member[i].node, .address = { roster->member[i].first },
+			.here = address_equal(&roster->member[i].first, &host->own.address),
+		};
+	if (!host->replace || parse_node(host->replace, id))
 		return EXIT_DONE;
-	code = host_parse(host->replace, named);
-	if (!conf_has_port(host->replace) && common_port(&host->roster))
-		host_set_port(named, common_port(&host->roster));
-	if (code || !named->host[0])
-		return code;
-	resolve_for(named, &host->roster.sponsor);
-	if (named->is_self)
-		named->address = host->own.address;
-	else if (named->error)
-		return fail(EXIT_USAGE, "%s; give --replace a node id", named->problem);
-	return EXIT_DONE;
+	/* As in the list of hosts, a second address may follow. */
+	text = must(strndup(host->replace, strcspn(host->replace, ",")));
+	code = lookup_members(lookup, text);
+	free(text);
+	return code;
 }
 
 /* Does @member answer at this host's address, although it is not this host's node? */
@@ -52,16 +58,16 @@ static bool runs_elsewhere(const struct host *host, const struct roster_member *
 int plan_outgoing(const struct host *host, uint16_t own, struct outgoing *outgoing)
 {
 	const struct roster *roster = &host->roster;
-	struct conf_peer named = { .node = host->resumed };
-	int code = parse_replaced(host, &named);
+	uint16_t id = host->resumed;
+	struct lookup lookup;
+	int code = find_replaced(host, &id, &lookup);
 
 	*outgoing = (struct outgoing) { 0 };
 	for (unsigned int i = 0; !code && i < roster->members; i++) {
 		const struct roster_member *member = &roster->member[i];
 		/* A later member at that address is not the one that this node was to replace. */
-		bool is_named = member->node == named.node ||
-				(named.address.family && (!own || member->node < own) &&
-				 address_equal(&member->first, &named.address));
+		bool is_named = member->node == id ||
+				(lookup.member[i].matches && (!own || member->node < own));
 
 		if (member->node == own ||
 		    (!is_named && !address_equal(&member->first, &host->own.address)))

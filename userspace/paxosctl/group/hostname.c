@@ -11,7 +11,7 @@
 #include "hostname.h"
 #include "restart.h"
 
-static const char *name_of(const struct hostnames *names, uint16_t node)
+const char *hostname_of(const struct hostnames *names, uint16_t node)
 {
 	for (unsigned int i = 0; i < names->count; i++)
 		if (names->of[i].node == node)
@@ -21,7 +21,7 @@ static const char *name_of(const struct hostnames *names, uint16_t node)
 
 static void add(struct hostnames *names, uint16_t node, const char *name)
 {
-	if (!*name || name[strspn(name, CONF_NAME_BYTES)] || name_of(names, node))
+	if (!*name || name[strspn(name, CONF_NAME_BYTES)] || hostname_of(names, node))
 		return;
 	names->of[names->count].node = node;
 	snprintf(names->of[names->count++].name, sizeof(names->of[0].name), "%s", name);
@@ -70,13 +70,13 @@ void hostnames_find(struct hostnames *names, const struct ipc_status *status)
 
 void hostname_json(json_t *json, const struct hostnames *names, uint16_t node)
 {
-	if (name_of(names, node))
-		json_object_set_new(json, "name", json_string(name_of(names, node)));
+	if (hostname_of(names, node))
+		json_object_set_new(json, "name", json_string(hostname_of(names, node)));
 }
 
 void hostname_cell(struct table *table, const struct hostnames *names, uint16_t node)
 {
 	if (names->count)
 		table_cell(table, node ? COLOR_NONE : COLOR_HEAD, "%s",
-			   node ? name_of(names, node) ?: "-" : "NAME");
+			   node ? hostname_of(names, node) ?: "-" : "NAME");
 }

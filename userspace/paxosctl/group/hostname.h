@@ -17,6 +17,8 @@ struct hostnames {
 };
 
 void hostnames_find(struct hostnames *names, const struct ipc_status *status);
+/* NULL if @node has none. */
+const char *hostname_of(const struct hostnames *names, uint16_t node);
 /* Adds the member "name" to the object @json, if @node has one. */
 void hostname_json(json_t *json, const struct hostnames *names, uint16_t node);
 /* Adds the cell of @node, or the heading for node 0.  Without any names there is no such column. */

@@ -20,6 +20,7 @@
 #include "conf.h"
 #include "goal.h"
 #include "hostname.h"
+#include "lookup.h"
 #include "member.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
@@ -316,32 +317,27 @@ static int keep_port(const char *group, union address *address)
 	return EXIT_DONE;
 }
 
-/* GROUP ID ADDR:PORT */
-static int change_with_address(const struct args *args, uint8_t op)
-{
-	struct change change = { .request.op = op };
-	int code = args_words(args, 3, 3);
-
-	if (!code)
-		code = args_node(args, 1, &change.request.node);
-	if (!code)
-		code = resolve_argument(args, 2, &change.request.address);
-	if (!code && op == PAXOS_MEMBER_MOVE && !conf_has_port(args->word[2]))
-		code = keep_port(args->word[0], &change.request.address);
-	if (code)
-		return code;
-	change.watched = change.request.node;
-	return member_change(args, &change);
-}
-
 static int member_add_run(const struct args *args)
 {
-	return change_with_address(args, PAXOS_MEMBER_ADD);
+	struct change change = { .request.op = PAXOS_MEMBER_ADD };
+	int code = args_words(args, 3, 3) ?: args_node(args, 1, &change.request.node) ?:
+		   resolve_argument(args, 2, &change.request.address);
+
+	change.watched = change.request.node;
+	return code ?: member_change(args, &change);
 }
 
 static int member_move_run(const struct args *args)
 {
-	return change_with_address(args, PAXOS_MEMBER_MOVE);
+	struct change change = { .request.op = PAXOS_MEMBER_MOVE };
+	union address *address = &change.request.address;
+	int code = args_words(args, 3, 3) ?: resolve_argument(args, 2, address) ?:
+		   lookup_argument(args, address, false, &change.request.node);
+
+	if (!code && !conf_has_port(args->word[2]))
+		code = keep_port(args->word[0], address);
+	change.watched = change.request.node;
+	return code ?: member_change(args, &change);
 }
 
 static int member_promote_run(const struct args *args)
@@ -355,14 +351,44 @@ static int member_promote_run(const struct args *args)
 	return code ? code : member_change(args, &change);
 }
 
+/* No member seems to be at the host.  This node may be behind, so look again after a barrier. */
+static int remove_if_member(const struct args *args, struct change *change)
+{
+	const char *group = args->word[0];
+	uint64_t slot;
+	int code;
+	struct ipc *ipc = ipc_get(&code);
+
+	if (!ipc)
+		return code;
+	queued_start(&change->queued, ipc, group, TIMEOUT_MS);
+	code = goal_check(&change->queued, &change->request, &change->held, &slot) ?:
+	       lookup_argument(args, NULL, change->held, &change->request.node);
+	if (code)
+		return code;
+	change->held = false;
+	if (change->request.node)
+		return member_change(args, change);
+	if (settings.json)
+		print_json(json_pack("{s:s,s:s,s:n,s:I,s:b}", "group", group, "change", "remove",
+				     "id", "slot", (json_int_t)slot, "changed", false));
+	else if (settings.brief)
+		printf("%" PRIu64 "\n", slot);
+	else
+		printf("group %s: nothing to change: no member is at %s (configuration of slot %"
+		       PRIu64 ")\n", group, args->word[1], slot);
+	return EXIT_DONE;
+}
+
 static int member_remove_run(const struct args *args)
 {
 	struct change change = { .request.op = PAXOS_MEMBER_REMOVE };
-	int code = args_words(args, 2, 2);
+	int code = args_words(args, 2, 2) ?:
+		   lookup_argument(args, NULL, settings.idempotent, &change.request.node);
 
-	if (!code)
-		code = args_node(args, 1, &change.request.node);
-	return code ? code : member_change(args, &change);
+	if (code)
+		return code;
+	return change.request.node ? member_change(args, &change) : remove_if_member(args, &change);
 }
 
 static int member_replace_run(const struct args *args)
@@ -454,13 +480,14 @@ COMMAND(member_add, "member add", member_add_run, CATEGORY_STEPS, "GROUP ID ADDR
 	.changes = true);
 COMMAND(member_promote, "member promote", member_promote_run, CATEGORY_STEPS, "GROUP ID",
 	"make a learner a voter, once it has caught up", .example = "kv 4", .changes = true);
-COMMAND(member_remove, "member remove", member_remove_run, CATEGORY_MEMBERS, "GROUP ID",
-	"remove a node permanently; its id cannot be reused", .example = "kv 3", .changes = true,
+COMMAND(member_remove, "member remove", member_remove_run, CATEGORY_MEMBERS, "GROUP HOST|ID",
+	"remove a node permanently; its id cannot be reused", .example = "kv host3",
+	.changes = true,
 	.force = "proceed even if the quorum or an application's state would be lost");
 COMMAND(member_replace, "member replace", member_replace_run, CATEGORY_STEPS, "GROUP OLD NEW",
 	"make learner NEW a voter, and remove OLD permanently", .example = "kv 3 4",
 	.changes = true,
 	.force = "proceed even if the quorum or an application's state would be lost");
-COMMAND(member_move, "member move", member_move_run, CATEGORY_MEMBERS, "GROUP ID ADDR:PORT",
-	"record a member's new address on all nodes", .example = "kv 2 10.0.1.2:7400",
+COMMAND(member_move, "member move", member_move_run, CATEGORY_MEMBERS, "GROUP HOST|ID ADDR:PORT",
+	"record a member's new address on all nodes", .example = "kv host2 10.0.1.2:7400",
 	.changes = true);

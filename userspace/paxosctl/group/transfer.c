@@ -7,6 +7,7 @@
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../status/queued.h"
+#include "lookup.h"
 
 static int leader_transfer_run(const struct args *args)
 {
@@ -17,7 +18,7 @@ static int leader_transfer_run(const struct args *args)
 	int error, code = args_words(args, 2, 2);
 
 	if (!code)
-		code = args_node(args, 1, &node);
+		code = lookup_argument(args, NULL, false, &node);
 	ipc = code ? NULL : ipc_get(&code);
 	if (!ipc)
 		return code;
@@ -33,5 +34,5 @@ static int leader_transfer_run(const struct args *args)
 	return EXIT_DONE;
 }
 
-COMMAND(leader_transfer, "leader transfer", leader_transfer_run, CATEGORY_MEMBERS, "GROUP NODE",
-	"transfer leadership to another voter", .example = "kv 2", .changes = true);
+COMMAND(leader_transfer, "leader transfer", leader_transfer_run, CATEGORY_MEMBERS, "GROUP HOST|ID",
+	"transfer leadership to another voter", .example = "kv host2", .changes = true);
