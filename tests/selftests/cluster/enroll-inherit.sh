@@ -199,4 +199,21 @@ ok "member move takes a name that already has the new address" renumbered_host
 ok "a dead host is removed by a name that no longer resolves" dead_name
 rm /etc/hosts
 [ ! -e /tmp/hosts.saved ] || mv /tmp/hosts.saved /etc/hosts
+
+# As after insmod: systemd runs, but there is neither a unit nor /etc/paxos.
+not_installed() {
+	local solo=(paxosctl create solo 127.0.0.1:7411 --device "$(disk_of 1)")
+	printf '%s\n' '#!/bin/sh' 'echo "No files found" >&2' 'exit 1' >/tmp/absent/systemctl &&
+		chmod +x /tmp/absent/systemctl && PATH=/tmp/absent:$PATH && wipe 1 && ip link set lo up &&
+		refuses 5 "run mkdir -p /tmp/absent/etc, and copy" paxosctl join /tmp/absent/etc/kv.conf 127.0.0.1 &&
+		"${solo[@]}" >/tmp/absent/output 2>&1 && lacks 'No files' cat /tmp/absent/output &&
+		grep -F "mkdir -p /etc/paxos && scp -p /etc/paxos/solo.key HOST:/etc" /tmp/absent/output &&
+		grep "will not start at boot.* paxosctl up /etc/paxos/solo.conf$" /tmp/absent/output &&
+		paxosctl down solo && paxosctl up /etc/paxos/solo.conf && paxosctl down solo
+}
+
+begin "no installation"
+mkdir -p /run/systemd/system /tmp/absent
+ok "create prints no error of systemctl, and explains the boot and the key" not_installed
+rm -rf /run/systemd/system /tmp/absent /etc/paxos/solo.*
 begin "end of enroll-inherit"

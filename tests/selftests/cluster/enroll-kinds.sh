@@ -154,7 +154,7 @@ with_systemd() {
 		'is-active) grep -q start /tmp/fake/log ;;' 'cat) ;;' \
 		'*) echo "$2 $3" >>/tmp/fake/log ;;' 'esac' \
 		>/tmp/fake/systemctl && chmod +x /tmp/fake/systemctl && PATH=/tmp/fake:$PATH || return
-	PAXOSCTL_KILL_AT=enable refuses 137 "" "${command[@]}" && "${command[@]}" &&
+	PAXOSCTL_KILL_AT=enable refuses 137 "" "${command[@]}" && lacks ^note: "${command[@]}" &&
 		grep -x "enable paxos@solo.service" /tmp/fake/log &&
 		grep -x "start paxos@solo.service" /tmp/fake/log && unchanged "${command[@]}" &&
 		paxosctl down solo && refuses 5 "systemctl start paxos@solo" paxosctl status solo &&

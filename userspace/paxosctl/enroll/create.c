@@ -164,6 +164,8 @@ static int found(struct host *host, const struct layout *layout, const uint8_t *
 		step("key", "creating %s; copy it to the other hosts with scp -p, unless they already run this group",
 		     host->conf.add.key_file);
 		code = keyfile_create(host->conf.add.key_file, new_key);
+		if (!code)
+			host_note_key(host);
 	}
 	return code ?: host_start(host, &status) ?: unit_enable(&host->conf) ?:
 	       init_await_verdict(host->conf.path) ?: host_start_service(host) ?: host_finish(host);
@@ -229,9 +231,9 @@ static int create_with(struct host *host, uint8_t key[PAXOS_KEY_SIZE])
 	int code;
 
 	if (new_key && (host->list.node != 1 || in_group))
-		return fail(EXIT_MISSING, "%s does not exist: copy it with scp -p from %s",
-			    conf->add.key_file, in_group ? "another member" :
-			    "the first host, where this command creates it");
+		return host_fail_without_key(host, in_group ?
+					     "copy it with scp -p from another member" :
+					     "copy it with scp -p from the first host, where this command creates it");
 	code = new_key ? keyfile_draw(key) : keyfile_read(conf->add.key_file, key);
 	if (code)
 		return code;

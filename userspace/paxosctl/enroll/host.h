@@ -95,6 +95,9 @@ int host_add_peer(struct host *host, const struct conf_peer *peer);
 int host_keep_file(const struct host *host);
 /* Returns when the node has replayed its journal, with its @status. */
 int host_start(struct host *host, struct ipc_status *status);
+/* Say where the key goes: once it has been created here, and if it is missing here. */
+void host_note_key(const struct host *host);
+int host_fail_without_key(const struct host *host, const char *advice);
 /* The unit of --service; NULL if there is none, or on a tie-breaker. */
 const char *host_service(const struct host *host);
 int host_start_service(const struct host *host);

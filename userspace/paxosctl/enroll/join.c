@@ -440,8 +440,7 @@ static int find_and_join(struct host *host)
 	if (code)
 		return code;
 	if (access(host->conf.add.key_file, F_OK))
-		return fail(EXIT_MISSING, "%s does not exist: copy the group's key there with scp -p. A group without a key needs init --join and member add",
-			    host->conf.add.key_file);
+		return host_fail_without_key(host, "copy the group's key there with scp -p. A group without a key needs init --join and member add");
 	if (!host->roster.seeds)
 		return conf_require_names(&host->list) ?:
 		       fail(EXIT_USAGE, "name a host that runs group %s", host->conf.group);

@@ -270,6 +270,33 @@ static int check_kept_disk(const struct host *host)
 			 host->conf.add.device);
 }
 
+/* Only an installation creates the key's directory, and the unit. */
+void host_note_key(const struct host *host)
+{
+	const char *key = host->conf.add.key_file;
+	char *copy = must(strdup(key));
+
+	if (!unit_exists(&host->conf))
+		step_note("for a new host, run ssh HOST mkdir -p %s && scp -p %s HOST:%s",
+			  dirname(copy), key, key);
+	free(copy);
+}
+
+int host_fail_without_key(const struct host *host, const char *advice)
+{
+	const char *key = host->conf.add.key_file;
+	char *copy = must(strdup(key));
+	const char *directory = dirname(copy);
+
+	if (access(directory, F_OK))
+		fail(EXIT_MISSING, "%s does not exist: run mkdir -p %s, and %s", key, directory,
+		     advice);
+	else
+		fail(EXIT_MISSING, "%s does not exist: %s", key, advice);
+	free(copy);
+	return EXIT_MISSING;
+}
+
 const char *host_service(const struct host *host)
 {
 	const struct ipc_group_add *add = &host->conf.add;

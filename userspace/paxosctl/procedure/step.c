@@ -83,6 +83,15 @@ void step_wait(const char *name, const char *format, ...)
 	va_end(list);
 }
 
+void step_note(const char *format, ...)
+{
+	va_list list;
+
+	va_start(list, format);
+	print_line("note", format, list);
+	va_end(list);
+}
+
 int step_finish(json_t *result, const char *format, ...)
 {
 	va_list list;

@@ -12,6 +12,8 @@
 void step(const char *name, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* The same for a step that changes nothing, such as a wait. */
 void step_wait(const char *name, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Advice for a person.  It is not a step, and --json omits it. */
+void step_note(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /*
  * Ends a procedure that has succeeded, and returns EXIT_DONE.  Prints the summary line, or with

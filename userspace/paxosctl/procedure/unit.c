@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -23,6 +24,9 @@ static bool run_systemctl(const char *option, const char *verb, const char *unit
 	signal(SIGCHLD, SIG_DFL);
 	posix_spawn_file_actions_init(&actions);
 	posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+	/* "cat" only tests whether the unit exists, and complains in spite of --quiet. */
+	if (!strcmp(verb, "cat"))
+		posix_spawn_file_actions_adddup2(&actions, STDOUT_FILENO, STDERR_FILENO);
 	if (!posix_spawnp(&child, *argv, &actions, NULL, (char *const *)argv, environ))
 		waitpid(child, &status, 0);
 	posix_spawn_file_actions_destroy(&actions);
@@ -115,8 +119,12 @@ int unit_enable(const struct conf *conf)
 {
 	int code;
 
-	if (!unit_exists(conf) ||
-	    (systemctl("--quiet", "is-enabled", conf) && systemctl("--quiet", "is-active", conf)))
+	if (!unit_exists(conf)) {
+		step_note("without a systemd unit, this node will not start at boot; after a reboot, load the module and run paxosctl up %s",
+			  conf->path);
+		return EXIT_DONE;
+	}
+	if (systemctl("--quiet", "is-enabled", conf) && systemctl("--quiet", "is-active", conf))
 		return EXIT_DONE;
 	step("enable", "starting paxos@%s now and at boot", conf->group);
 	code = require("--quiet", "enable", conf);

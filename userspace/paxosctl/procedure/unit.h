@@ -10,7 +10,7 @@ bool unit_exists(const struct conf *conf);
 /* A recovery masks the units of the old nodes, because Requires= starts even a disabled unit. */
 bool unit_is_masked(const struct conf *conf);
 
-/* These return an exit status.  The first four do nothing unless the unit exists. */
+/* These return an exit status.  The first four change nothing unless the unit exists. */
 int unit_refuse_masked(const struct conf *conf);
 /* The file must no longer describe the old node, or its disk must be erased. */
 int unit_unmask(const struct conf *conf);
