@@ -43,7 +43,7 @@ static int explain_choice(enum paxos_super_result result, u32 invalid,
 		return 0;
 	case PAXOS_SUPER_NONE:
 		NL_SET_ERR_MSG(extack,
-			       "device is not formatted: run paxosctl create or join (without a key: init)");
+			       "device is not formatted: check its name (lsblk -f) before create, join or init");
 		return -EMEDIUMTYPE;
 	case PAXOS_SUPER_VERSION:
 		NL_SET_ERR_MSG(extack,

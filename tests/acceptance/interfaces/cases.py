@@ -543,7 +543,7 @@ STORY = [
     (1, "barrier kv -t 1", 4, "no majority confirmed the barrier in time"),
     (1, "leader transfer kv 2 -t 1", 4, "no leader is known"),
     (1, "wait kv ready -t 0.2", 3, "timed out"),
-    (1, "member remove kv 4 -t 1", 2, "use --force to proceed"),
+    (1, "member remove kv 4 -t 1", 2, "no quorum, which even a forced change needs"),
     (1, "member remove kv 4 -t 1 --force", 4, "1 of 3 voters up"),
 
     # A majority that is gone for good.

@@ -21,7 +21,7 @@ small_device() {
 
 wrong_device() {
 	dd if=/dev/zero of=/dev/vda bs=4k count=2 2>/dev/null
-	refuses 2 'paxosctl create or join' add /dev/vda
+	refuses 2 'check its name (lsblk -f) before create' add /dev/vda
 }
 
 foreign_device() { # LUKS, version 1

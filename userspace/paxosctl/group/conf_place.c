@@ -119,7 +119,12 @@ int conf_check_listen(const struct conf *conf)
 				 "%s is not an address of this host; behind NAT, set listen = %s:%u in [group]",
 				 text, listen->family == AF_INET6 ? "[::]" : "0.0.0.0",
 				 ntohs(listen->v4.sin_port));
-	if (error == EADDRINUSE || error == EAFNOSUPPORT)
+	if (error == EADDRINUSE)
+		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(listen)],
+				 "cannot listen on %s: %s; each group on a host needs its own port, as in HOST:%u",
+				 text, strerror(error),
+				 ntohs(listen->v4.sin_port) % UINT16_MAX + 1);
+	if (error == EAFNOSUPPORT)
 		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(listen)],
 				 "cannot listen on %s: %s", text, strerror(error));
 	return EXIT_DONE;

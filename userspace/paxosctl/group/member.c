@@ -58,6 +58,14 @@ static bool needs_snapshot(const struct change *change, bool *automatic)
 	return false;
 }
 
+static bool lacks_quorum(const struct change *change)
+{
+	struct ipc_status status;
+
+	return !ipc_status(change->queued.ipc, change->queued.group, &status) &&
+	       status.state == PAXOS_STATE_NO_QUORUM;
+}
+
 static void show_node(struct change *change, const struct ipc_status *status,
 		      const struct ipc_peer *peer)
 {
@@ -164,6 +172,10 @@ static int run_change(struct change *change, struct ipc_result *result)
 	if (!error && result->error == ESTALE)
 		return fail(EXIT_REFUSED, "%s", result->message[0] ? result->message :
 			    "another membership change was chosen first: nothing was changed");
+	/* The module's message advises --force. */
+	if (!error && result->error == EPERM && lacks_quorum(change))
+		return fail(EXIT_REFUSED, "this node has no quorum, which even a forced change needs: start the other hosts, or see paxosctl status %s. If a majority is permanently lost, see the recovery guide",
+			    change->queued.group);
 	if ((error ? -error : result->error) == EAGAIN && needs_snapshot(change, &automatic))
 		return fail(EXIT_REFUSED,
 			    "node %u cannot catch up, because the slots that it lacks are trimmed: %s, and repeat this command",

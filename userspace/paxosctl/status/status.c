@@ -530,8 +530,8 @@ static const char *stopped_text(const char *group, const char *path, char text[S
 		snprintf(text, STOPPED_TEXT_MAX, "%s configures it, but " MASKED_TEXT, path, group,
 			 group, group);
 	else
-		snprintf(text, STOPPED_TEXT_MAX, "%s configures it, but it is not running: run systemctl start paxos@%s, or paxosctl up %s",
-			 path, group, group);
+		snprintf(text, STOPPED_TEXT_MAX, "%s configures it, but it is not running: run systemctl start paxos@%s; if that waits or fails, journalctl -u paxos@%s says why. Only if there is no such unit, run paxosctl up %s",
+			 path, group, group, group);
 	return text;
 }
 
