@@ -170,6 +170,12 @@ doubtful_names() {
 		members_are "1 2 3 4"
 }
 
+ignored_requests() {
+	resolves 2=2 3=3 5=5 && lacks warning eval 'create 2 2>&1' &&
+		refuses 0 "no member at host5, and create adds none" create 2 host5 &&
+		refuses 0 "--replace is ignored" join 2 --replace host3 && members_are "1 2 3 4"
+}
+
 # Node 4 moves to the host of node 3, and gets another port.
 shared_host() {
 	resolves 2=2 3=3 4=4 && stop_node 4 && comes_true 10 refuses 0 unreachable px 1 member list kv &&
@@ -196,6 +202,7 @@ echo 'hosts: files' >/etc/nsswitch.conf
 begin "members by name"
 ok "leader transfer takes a name or an address" transfer_by_name
 ok "a name that is ambiguous, outdated or unknown changes nothing" doubtful_names
+ok "create and join warn of a request that they ignore on a member" ignored_requests
 ok "a port selects one of two members on a host, and a repetition removes no other" shared_host
 ok "member move takes a name that already has the new address" renumbered_host
 ok "a dead host is removed by a name that no longer resolves" dead_name

@@ -171,6 +171,29 @@ static int found(struct host *host, const struct layout *layout, const uint8_t *
 	       init_await_verdict(host->conf.path) ?: host_start_service(host) ?: host_finish(host);
 }
 
+/* A member whose address is unknown may be any host. */
+static bool may_be_member(const struct roster *roster, const union address *address)
+{
+	for (unsigned int i = 0; i < roster->members; i++)
+		if (!roster->member[i].first.family ||
+		    address_equal(&roster->member[i].first, address))
+			return true;
+	return !roster->members || !address->family;
+}
+
+/* This is no error, because a playbook's list may still have a host that was replaced. */
+static void warn_of_non_members(const struct host *host)
+{
+	const struct conf *list = &host->list;
+	char text[ADDRESS_TEXT_MAX];
+
+	for (const struct conf_peer *at = list->peer; at < list->peer + list->peers; at++)
+		if (at->node != list->node && !may_be_member(&host->roster, &at->address))
+			warning("group %s has no member at %s, and create adds none: to add that host, run paxosctl join there",
+				host->conf.group,
+				at->host[0] ? at->host : address_print(&at->address, text));
+}
+
 /* A host that was removed on purpose must not return because an old command was repeated. */
 static int rejoin(struct host *host)
 {
@@ -185,6 +208,8 @@ static int rejoin(struct host *host)
 	if (!code && listed && host->force)
 		warning("group %s exists, and keeps its log: --force does not empty it. For a new, empty group, first run paxosctl retire %s on every host",
 			host->conf.group, host->conf.group);
+	if (!code && listed)
+		warn_of_non_members(host);
 	if (code || listed)
 		return code ?: host_join(host);
 	return fail(EXIT_REFUSED, "group %s exists, and this host is not a member: to add it, run paxosctl join %s with the same hosts",

@@ -290,6 +290,14 @@ static int catch_up(struct host *host)
 	return code;
 }
 
+/* This is no error, because a finished join can be repeated. */
+static void warn_if_not_replacing(const struct host *host, const struct outgoing *outgoing)
+{
+	if (host->replace && !outgoing->named)
+		warning("--replace is ignored, because this host has already joined as node %u; if a member is still to be removed, see paxosctl member remove",
+			host->disk.node);
+}
+
 /* The promotion comes last, so a voter has nothing left to do. */
 static int take_over(struct host *host)
 {
@@ -302,6 +310,7 @@ static int take_over(struct host *host)
 
 	if (code || is_voter(host))
 		return code;
+	warn_if_not_replacing(host, &outgoing);
 	for (unsigned int i = 0; !code && i < outgoing.learners; i++) {
 		step("remove", "removing learner %u", outgoing.learner[i]);
 		code = member_ensure(group, PAXOS_MEMBER_REMOVE, outgoing.learner[i], 0);
@@ -327,6 +336,8 @@ static int check_nothing_left(struct host *host)
 
 	if (host->replace)
 		code = host_find_addresses(host) ?: plan_outgoing(host, host->disk.node, &outgoing);
+	if (!code)
+		warn_if_not_replacing(host, &outgoing);
 	if (code || !outgoing.named)
 		return code;
 	return fail(EXIT_REFUSED, "this host is a voter already, so it cannot replace node %u: see paxosctl member remove",
