@@ -141,6 +141,12 @@ rpm: dist
 list-sources:
 	@echo $(sources)
 
+style test check-host sim soak mutants fuzz: have-tests
+
+have-tests:
+	@test -d tests || { echo "This target needs the directory tests/, which the source tarball" \
+		"omits. Run it in a clone of the git repository, or see userspace/docs/tutorial.md." >&2; exit 1; }
+
 # Fails on checkpatch, sparse, shellcheck, ruff and mypy.
 style:
 	tests/static/style
@@ -193,5 +199,5 @@ clean:
 	done
 
 .PHONY: all help headers modules tools install uninstall dkms-source dkms-install dkms-remove \
-	dist deb deb-source rpm list-sources netlink kunit check-host \
+	dist deb deb-source rpm list-sources netlink kunit check-host have-tests \
 	style demo test check lab check-kernels check-packages bench profile sim soak mutants fuzz clean

@@ -164,6 +164,29 @@ version_is_one() {
 		is "$version" make -s -C .. --eval 'version: ; @echo $(VERSION)' version
 }
 
+# The script runs on a copy of the directories, with one file for each kind of marker.
+purge_leaves_journals() {
+	local state=$work/purged/var/lib/paxos fact
+	mkdir -p "$state" && touch "$state/kv.journal" "$state/kv.standby" || return
+	while read -r fact; do
+		touch "$state/cluster.1.$fact" || return
+	done < <(sed -n 's/.*set_path(marker, cluster, node, "\([a-z-]*\)".*/\1/p' paxosctl/group/marker.c)
+	[ -e "$state/cluster.1.configured" ] &&
+		sed -E "s,(/var/lib|/etc)/,$work/purged&,g" packaging/debian/paxos-tools.postrm | sh -s purge &&
+		is kv.journal ls "$state"
+}
+
+tarball_explains_tests() {
+	local target
+	mkdir "$work/tarball" && make -s -C .. dist OUT="$work/tarball" &&
+		tar -C "$work/tarball" -xf "$work/tarball/paxos-$version.tar.gz" || return
+	for target in demo check test style sim fuzz; do
+		refuses 2 "the source tarball omits" make -s -C "$work/tarball/paxos-$version" $target || return
+	done
+}
+
+ok "a purge removes every kind of marker, and no journal" purge_leaves_journals
+ok "in the tarball, the targets that need the tests say so" tarball_explains_tests
 ok "tool, packages and Makefile have the header's version" version_is_one
 ok "staged, for a package" stage /usr
 ok "the unit names the tool there" names_the_tool /usr
