@@ -49,9 +49,10 @@ sources = $(module_sources) Makefile README.md $(wildcard include/libpaxos*.h) i
 	$(wildcard $(addprefix userspace/, \
 	Makefile lib/Makefile lib/flags.mk lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/*.pc.in \
 	lib/testing/model/*.[ch] lib/testing/*.map \
-	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] port/core.mk man/*.[1-9] completion/* \
-	ansible/group.yml needrestart/paxos.conf prometheus/alerts.yml systemd/lock.conf \
-	systemd/*.in udev/*.in bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] \
+	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] port/core.mk man/*.[1-9] \
+	$(addprefix contrib/,completion/* ansible/group.yml needrestart/paxos.conf \
+	prometheus/alerts.yml systemd/lock.conf systemd/*.in udev/*.in bpftrace/*.bt grafana/*.json) \
+	redis/Makefile redis/*.[ch17] redis/*/*.[ch] \
 	redis/*.conf redis/haproxy.cfg redis/migrate/paxos-redis redis/migrate/*/*.py \
 	python/paxos/*.py python/paxos/py.typed examples/Makefile examples/*.c examples/*.py \
 	examples/module/Makefile examples/module/Kbuild examples/module/paxos_tail.c \

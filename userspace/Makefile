@@ -66,10 +66,10 @@ $(tool): $(objects)
 %.o: %.c
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
-# The scripts of completion/, as strings.
-paxosctl/completion.o: $(patsubst completion/%,build/completion_%.inc,$(wildcard completion/*))
+# The scripts of contrib/completion/, as strings.
+paxosctl/completion.o: $(patsubst %,build/completion_%.inc,bash fish zsh)
 
-build/completion_%.inc: completion/% | build
+build/completion_%.inc: contrib/completion/% | build
 	sed 's/[\\"]/\\&/g; s/\t/\\t/g; s/.*/"&\\n"/' $< >$@
 
 # The core has its own ideas of warnings: see tests/kunit.
@@ -93,8 +93,10 @@ tests/test_%: tests/test_%.o build/tool.a $(library)
 # Code that parses untrusted input is tested with sanitizers.
 -include ../tests/kunit/user/sanitize.mk
 SANITIZE := -O1 -g1 -U_FORTIFY_SOURCE $(sanitizers)
-parsers := $(wildcard $(patsubst %,paxosctl/%.c,cli/* disk/super group/conf* group/setting \
-	inspect/* disk/salvage disk/survey disk/merge disk/rescue disk/rebuild))
+# A listed source that is missing fails the build, so that a move cannot drop its sanitizers.
+listed = $(foreach name,$1,$(or $(wildcard paxosctl/$(name).c),$(error no source paxosctl/$(name).c)))
+parsers := $(call listed,cli/* disk/super config/conf config/conf_place group/config config/setting \
+	inspect/* recover/salvage recover/survey recover/merge recover/rescue recover/rebuild)
 
 build/tool.a: $(filter-out $(library),$(objects))
 build/sanitized.a: $(parsers:paxosctl/%.c=build/san_%.o) $(core:build/%=build/san_%) \
@@ -135,11 +137,11 @@ tests/test_salvage: $(salvage_test)
 
 # For tests/*.mutants: the functions of the mutated file replace the originals.
 build/salvage-mutant: build/salvage-mutant.c $(salvage_test)
-	$(link_test) $(SANITIZE) $(CPPFLAGS) -Ipaxosctl/disk -w
+	$(link_test) $(SANITIZE) $(CPPFLAGS) -Ipaxosctl/recover -w
 
 build/application-mutant: build/application-mutant.c tests/test_application.o build/tool.a \
 	$(library)
-	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/status -w
+	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/health -w
 
 check check-units: selected += $(tests)
 check check-files: selected += tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)
@@ -191,8 +193,8 @@ install: $(tool) install-library | build
 	done
 	install -d -m 0755 $(DESTDIR)$(unitdir) $(DESTDIR)$(sysconfdir)/paxos
 	for file in $(units) stop-groups; do \
-		sed 's,@sbindir@,$(sbindir),; s,@libexecdir@,$(libexecdir),' systemd/$$file.in \
-			>build/$$file || exit; \
+		sed 's,@sbindir@,$(sbindir),; s,@libexecdir@,$(libexecdir),' \
+			contrib/systemd/$$file.in >build/$$file || exit; \
 	done
 	install -m 0644 $(addprefix build/,$(units)) $(DESTDIR)$(unitdir)
 	install -D -m 0755 build/stop-groups $(DESTDIR)$(libexecdir)/paxos/stop-groups
@@ -200,16 +202,16 @@ install: $(tool) install-library | build
 	ln -sf ../paxos-shutdown.service $(DESTDIR)$(unitdir)/sysinit.target.wants/
 	$(call systemctl,daemon-reload)
 	$(call systemctl,start paxos-shutdown.service)
-	install -D -m 0644 -t $(DESTDIR)$(sysconfdir)/needrestart/conf.d needrestart/paxos.conf
-	sed 's,@sbindir@,$(sbindir),' udev/61-paxos.rules.in >build/61-paxos.rules
+	install -D -m 0644 -t $(DESTDIR)$(sysconfdir)/needrestart/conf.d contrib/needrestart/paxos.conf
+	sed 's,@sbindir@,$(sbindir),' contrib/udev/61-paxos.rules.in >build/61-paxos.rules
 	install -D -m 0644 -t $(DESTDIR)$(udevrulesdir) build/61-paxos.rules
-	install -D -m 0644 -t $(DESTDIR)$(docdir)/prometheus prometheus/alerts.yml
-	install -D -m 0644 -t $(DESTDIR)$(docdir)/ansible ansible/group.yml
-	install -D -m 0644 -t $(DESTDIR)$(docdir)/systemd systemd/lock.conf
+	install -D -m 0644 -t $(DESTDIR)$(docdir)/prometheus contrib/prometheus/alerts.yml
+	install -D -m 0644 -t $(DESTDIR)$(docdir)/ansible contrib/ansible/group.yml
+	install -D -m 0644 -t $(DESTDIR)$(docdir)/systemd contrib/systemd/lock.conf
 	install -d -m 0755 $(DESTDIR)$(docdir)/bpftrace $(DESTDIR)$(docdir)/grafana
 	for guide in $(wildcard docs/*.md); do install -m 0644 $$guide $(DESTDIR)$(docdir) || exit; done
-	install -m 0755 bpftrace/*.bt $(DESTDIR)$(docdir)/bpftrace
-	install -m 0644 grafana/paxos.json $(DESTDIR)$(docdir)/grafana
+	install -m 0755 contrib/bpftrace/*.bt $(DESTDIR)$(docdir)/bpftrace
+	install -m 0644 contrib/grafana/paxos.json $(DESTDIR)$(docdir)/grafana
 
 # What install puts somewhere, and folders of its own that are empty then.
 uninstall:

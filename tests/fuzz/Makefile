@@ -15,7 +15,7 @@ FUZZED := $(FLAGS) -fsanitize=fuzzer-no-link
 TARGETS := message journal node path conf lock
 TOOL := ../../userspace/paxosctl
 TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
-		address clock number cli/args group/conf cli/output group/setting cli/suggest \
+		address clock number cli/args config/conf cli/output config/setting cli/suggest \
 		cli/option cli/text)
 TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi -I../../include \
 	      $(shell pkg-config --cflags jansson uuid)

@@ -11,7 +11,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "../../userspace/paxosctl/group/conf.h"
+#include "../../userspace/paxosctl/config/conf.h"
 #include "../../userspace/paxosctl/cli/output.h"
 #include "script.h"
 

@@ -20,7 +20,7 @@ SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
 MACHINE := $(addprefix kmod/machine/,sm updates checkpoints space)
 KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../kunit/*/*_test.c))) \
 	 $(addprefix tests/kunit/,fixture script archive user/main)
-SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/disk/,survey merge rescue) \
+SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/recover/,survey merge rescue) \
 	   userspace/paxosctl/inspect/reader
 SHAPES := $(addprefix tests/sim/shapes/,retain run)
 DRIVER := tests/sim/machine/driver $(MACHINE)
@@ -156,7 +156,7 @@ lab:
 	./sim-machine --seeds 31..$(if $(LONG),1000,400)
 
 layers: $(call plain,$(REPLICA))
-	../static/layers build/plain/kmod/core
+	../static/layers core build/plain/kmod/core
 
 seed_digest = "$$(build/sim-digest --seed $1 | grep '^digest ')"
 

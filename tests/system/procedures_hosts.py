@@ -43,7 +43,8 @@ def programs(release, work):
 
 def create_lab(module, userspace, paxosctl, kv, work):
     """The units are the shipped paxos@.service, and the application's unit in deploy.md."""
-    node = (userspace / "systemd/paxos@.service.in").read_text().replace("@sbindir@", "/bin")
+    # Releases up to 0.6.0 have no directory contrib.
+    node = next(userspace.glob("**/systemd/paxos@.service.in")).read_text().replace("@sbindir@", "/bin")
     guide = (userspace / "docs/deploy.md").read_text()
     application = re.search(r"^```ini\n(\[Unit\].*?)^```", guide, re.M | re.S)[1]
     units = {**BASE_UNITS, "paxos@.service": node}

@@ -180,7 +180,7 @@ tier_datasync-mutants() {
 tier_reused() {
 	tests/lab/install.sh disks && in_guest stock lab 900 reused --virtual-time \
 		--file={/sbin/{sfdisk,wipefs},/bin/{lsblk,udevadm}}:/bin/ \
-		--file={/lib/udev/rules.d/60-{block,persistent-storage}.rules,userspace/udev/61-paxos.rules.in}:/rules/
+		--file={/lib/udev/rules.d/60-{block,persistent-storage}.rules,userspace/contrib/udev/61-paxos.rules.in}:/rules/
 }
 
 build_released_consumer() { # release, directory with Module.symvers, output directory

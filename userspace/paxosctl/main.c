@@ -12,7 +12,7 @@
 
 #include "commands.h"
 #include "cli/output.h"
-#include "disk/procedures.h"
+#include "recover/procedures.h"
 #include "group/keyrotate.h"
 #include "paxos/disk.h"
 #include "paxos/version.h"

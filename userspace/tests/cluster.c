@@ -12,7 +12,7 @@
 
 #include "cluster.h"
 #include "disk/layout.h"
-#include "procedure/file.h"
+#include "cli/file.h"
 
 struct letter {
 	struct letter *next;

@@ -170,7 +170,7 @@ purge_leaves_journals() {
 	mkdir -p "$state" && touch "$state/kv.journal" "$state/kv.standby" || return
 	while read -r fact; do
 		touch "$state/cluster.1.$fact" || return
-	done < <(sed -n 's/.*set_path(marker, cluster, node, "\([a-z-]*\)".*/\1/p' paxosctl/group/marker.c)
+	done < <(sed -n 's/.*set_path(marker, cluster, node, "\([a-z-]*\)".*/\1/p' paxosctl/config/marker.c)
 	[ -e "$state/cluster.1.configured" ] &&
 		sed -E "s,(/var/lib|/etc)/,$work/purged&,g" packaging/debian/paxos-tools.postrm | sh -s purge &&
 		is kv.journal ls "$state"

@@ -91,7 +91,7 @@ globals_are_there() {
 }
 
 settings() { # pattern: the keys of the rows that match it
-	sed -n '/^const struct option_row group_settings/,/^}/p' paxosctl/group/setting.c |
+	sed -n '/^const struct option_row group_settings/,/^}/p' paxosctl/config/setting.c |
 		tr '\n{' ' \n' | grep -e "$1" | sed -nE 's/.*\.key = //; s/^ ?"([^"]*)".*/\1/p' | sort
 }
 

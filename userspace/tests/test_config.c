@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "group/conf.h"
+#include "config/conf.h"
 #include "disk/device.h"
 #include "cli/output.h"
 #include "tap.h"

@@ -14,7 +14,7 @@
 #include "core.h"
 #include "disk/layout.h"
 #include "cli/output.h"
-#include "procedure/file.h"
+#include "cli/file.h"
 #include "tap.h"
 
 #define DEVICE_SIZE (18u << 20)

@@ -14,7 +14,7 @@
 #include "core.h"
 #include "disk/device.h"
 #include "disk/layout.h"
-#include "procedure/file.h"
+#include "cli/file.h"
 #include "tap.h"
 
 #include "../../kmod/core/restore.h"

@@ -12,7 +12,7 @@
 #include "lock/acquire.h"
 #include "lock/cgroup.h"
 #include "lock/relay.h"
-#include "lock/table.h"
+#include "application/table.h"
 #include "tap.h"
 
 #define TOKEN 7

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "cli/output.h"
-#include "group/refresh.h"
-#include "group/resolve.h"
+#include "config/refresh.h"
+#include "config/resolve.h"
 #include "tap.h"
 
 static union address given;	/* to the kernel */

@@ -18,10 +18,10 @@
 #include "cluster.h"
 #include "commands.h"
 #include "disk/layout.h"
-#include "disk/merge.h"
-#include "disk/rescue.h"
+#include "recover/merge.h"
+#include "recover/rescue.h"
 #include "line.h"
-#include "procedure/file.h"
+#include "cli/file.h"
 #include "tap.h"
 
 #define COMBINATIONS	12

@@ -11,7 +11,7 @@
 #include "disk/layout.h"
 #include "disk/signature.h"
 #include "disk/udev.h"
-#include "procedure/file.h"
+#include "cli/file.h"
 #include "tap.h"
 
 #define SIZE (40u << 20)

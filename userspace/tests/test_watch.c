@@ -19,7 +19,7 @@
 #include "commands.h"
 #include "line.h"
 #include "cli/output.h"
-#include "lock/table.h"
+#include "application/table.h"
 #include "status/prometheus.h"
 #include "status/services.h"
 #include "tap.h"

@@ -7,7 +7,7 @@
 #include <stdarg.h>
 
 #include "../sim.h"
-#include "../../../userspace/paxosctl/disk/merge.h"
+#include "../../../userspace/paxosctl/recover/merge.h"
 
 #define MERGE_STEPS	2500u	/* from one merge to the next, on average */
 #define HOLES		6u	/* zeroed blocks on one disk, at most */

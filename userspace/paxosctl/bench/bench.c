@@ -18,7 +18,7 @@
 #include "../status/histogram.h"
 #include "../log/outcome.h"
 #include "../cli/output.h"
-#include "../status/queued.h"
+#include "../health/queued.h"
 #include "load.h"
 #include "plot.h"
 

@@ -6,6 +6,8 @@
 #include "../../lib/journal.h"
 #include "output.h"
 
+#define WHY_RECENT_MS 60000	/* a stray that came longer ago asks for nothing any more */
+
 /* What is said of a node of a group, by whatever shows it. */
 enum color state_color(unsigned int state);
 enum color health_color(unsigned int health);

@@ -22,6 +22,7 @@
 #define PROGRESS_EVERY_MS 100
 #define PROGRESS_WIDTH 30
 #define REAL_DIGITS 9
+#define LINE_MAX_BYTES (512 + 2 * SHELL_TEXT_MAX)
 
 struct settings settings;
 
@@ -131,6 +132,17 @@ void output_text(const char *text)
 
 	fputs(escaped, stdout);
 	free(escaped);
+}
+
+void say(json_t *list, const char *format, ...)
+{
+	char line[LINE_MAX_BYTES];
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(line, sizeof(line), format, arguments);
+	va_end(arguments);
+	json_array_append_new(list, json_text(line));
 }
 
 void print_json(json_t *json)

@@ -61,6 +61,9 @@ json_t *error_json(int code, const char *message);
 /* A JSON string, for paths and the like: if @text is no UTF-8, with \xNN for such bytes. */
 json_t *json_text(const char *text);
 
+/* Appends a line of advice to @list. */
+void say(json_t *list, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
 /* Prints one JSON object or array on a line of its own (takes the reference). */
 void print_json(json_t *json);
 

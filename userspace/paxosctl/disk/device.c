@@ -26,7 +26,7 @@
 #include "signature.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
-#include "../procedure/file.h"
+#include "../cli/file.h"
 
 #define REUSED_REMEDY "nothing was written: check the device name, and see Reused disks in paxosctl-disk(8)"
 

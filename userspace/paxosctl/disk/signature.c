@@ -20,7 +20,7 @@
 #include <unistd.h>
 
 #include "../core.h"
-#include "../procedure/file.h"
+#include "../cli/file.h"
 #include "layout.h"
 #include "signature.h"
 

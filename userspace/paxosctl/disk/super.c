@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "../core.h"
-#include "../procedure/file.h"
+#include "../cli/file.h"
 #include "layout.h"
 
 uint64_t layout_ring_size(uint64_t device_size)

@@ -17,12 +17,12 @@
 #include <unistd.h>
 
 #include "../commands.h"
-#include "../group/keyfile.h"
-#include "../group/marker.h"
+#include "../config/keyfile.h"
+#include "../config/marker.h"
 #include "../group/up.h"
 #include "../inspect/inspect.h"
-#include "../procedure/step.h"
-#include "../procedure/unit.h"
+#include "../cli/step.h"
+#include "../config/unit.h"
 #include "host.h"
 #include "overhear.h"
 

@@ -10,9 +10,9 @@
 #include <linux/in6.h>
 
 #include "../cli/text.h"
-#include "../group/marker.h"
-#include "../group/resolve.h"
-#include "../procedure/step.h"
+#include "../config/marker.h"
+#include "../config/resolve.h"
+#include "../cli/step.h"
 #include "host.h"
 
 bool host_parse_kind(struct value *value)

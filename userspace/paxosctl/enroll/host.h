@@ -4,7 +4,7 @@
 #define PAXOSCTL_HOST_H
 
 #include "../cli/args.h"
-#include "../group/conf.h"
+#include "../config/conf.h"
 #include "../disk/layout.h"
 #include "roster.h"
 

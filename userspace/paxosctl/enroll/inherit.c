@@ -11,7 +11,7 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 #include "../group/profile.h"
-#include "../procedure/unit.h"
+#include "../config/unit.h"
 #include "host.h"
 
 static bool has_unix_group(const char *name)

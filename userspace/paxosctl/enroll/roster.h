@@ -5,7 +5,7 @@
 
 #include "../core.h"
 #include "../disk/device.h"
-#include "../group/conf.h"
+#include "../config/conf.h"
 
 #define ROSTER_SEEDS_MAX (4 * PAXOS_NODES_MAX)
 #define ROSTER_SILENCE_MS 2000		/* for any answer */

@@ -13,8 +13,8 @@
 #include <uuid/uuid.h>
 
 #include "../commands.h"
-#include "../procedure/file.h"
-#include "conf.h"
+#include "../cli/file.h"
+#include "../config/conf.h"
 #include "groups.h"
 #include "../cli/output.h"
 #include "../cli/text.h"

@@ -7,7 +7,7 @@
 
 #include "../cli/output.h"
 #include "../commands.h"
-#include "candidate.h"
+#include "../config/candidate.h"
 #include "drift.h"
 #include "groups.h"
 #include "up.h"

@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_DRIFT_H
 #define PAXOSCTL_DRIFT_H
 
-#include "conf.h"
+#include "../config/conf.h"
 #include "rekey.h"
 
 #define DRIFT_VALUE_MAX (PAXOS_DEVICE_PATH_MAX + 1)

@@ -13,16 +13,34 @@
 #include "../commands.h"
 #include "../disk/backing.h"
 #include "../disk/device.h"
-#include "../lock/attach.h"
+#include "../application/attach.h"
 #include "drift.h"
 #include "groups.h"
 #include "restart.h"
-#include "keyfile.h"
+#include "../config/keyfile.h"
 #include "../cli/output.h"
-#include "setting.h"
+#include "../config/setting.h"
 #include "../cli/text.h"
 
 #define DEL_TIMEOUT_MS 30000	/* until the device is free: its last write may be slow */
+
+int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
+{
+	int error, code;
+	struct ipc *ipc = ipc_get(&code);
+
+	*running = false;
+	if (!ipc)
+		return code;
+	error = ipc_status(ipc, conf->group, status);
+	*running = !error;
+	if (error)
+		return error == -ENOENT ? EXIT_DONE : ipc_fail(ipc, error);
+	if (device_is_running(conf->device, status->device))
+		return EXIT_DONE;
+	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(device)],
+			 "the running node has another device: see paxosctl config diff");
+}
 
 int group_read_keys(struct ipc_group_add *add)
 {

@@ -3,6 +3,7 @@
 #define PAXOSCTL_GROUPS_H
 
 #include "../../lib/ipc.h"
+#include "../config/conf.h"
 
 /* Read the key files of @add into it; who did that wipes them.  An exit status, as below. */
 int group_read_keys(struct ipc_group_add *add);
@@ -18,6 +19,8 @@ int group_attach(const struct ipc_group_add *add);
 void group_reattach(struct ipc *ipc, const char *name);
 /* Fails if the loaded module is too old for a setting of @add, or paxos_lock cannot be loaded. */
 int group_check_module(struct ipc *ipc, const struct ipc_group_add *add);
+/* Sets *@running, and @status if the node runs.  Fails if it runs on another device. */
+int node_look(const struct conf *conf, struct ipc_status *status, bool *running);
 /* Stop and remove it, within --timeout.  The same. */
 int group_stop(struct ipc *ipc, const char *name);
 

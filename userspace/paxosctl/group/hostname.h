@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "../cli/output.h"
-#include "conf.h"
+#include "../config/conf.h"
 
 /* The host names of a group's nodes, where they are known. */
 struct hostnames {

@@ -21,7 +21,7 @@
 #include "../inspect/inspect.h"
 #include "drift.h"
 #include "groups.h"
-#include "marker.h"
+#include "../config/marker.h"
 #include "up.h"
 
 #define VERDICT_HEARTBEATS 5	/* enough for a running peer to refuse this node */

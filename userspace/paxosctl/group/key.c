@@ -12,9 +12,9 @@
 #include <time.h>
 
 #include "../commands.h"
-#include "keyfile.h"
+#include "../config/keyfile.h"
 #include "keys.h"
-#include "marker.h"
+#include "../config/marker.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "../cli/text.h"

@@ -3,7 +3,7 @@
 #define PAXOSCTL_KEYROTATE_H
 
 #include "../cli/args.h"
-#include "conf.h"
+#include "../config/conf.h"
 
 #define ROTATION_SUFFIX ".rotating"
 #define ROTATION_PATH_MAX (PATH_MAX + sizeof(ROTATION_SUFFIX))

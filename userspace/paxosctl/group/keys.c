@@ -10,7 +10,6 @@
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
-#include "../status/why.h"
 #include "restart.h"
 
 #define NODES_TEXT_MAX (PAXOS_NODES_MAX * 7 + 8)	/* "nodes 65535, 65535" */

@@ -11,7 +11,7 @@
 #include "../cli/output.h"
 #include "hostname.h"
 #include "lookup.h"
-#include "resolve.h"
+#include "../config/resolve.h"
 
 static bool is_same_host(union address a, const union address *b)
 {

@@ -4,7 +4,7 @@
 #define PAXOSCTL_LOOKUP_H
 
 #include "../cli/args.h"
-#include "conf.h"
+#include "../config/conf.h"
 
 struct lookup_member {
 	uint16_t node;

@@ -8,12 +8,12 @@
 #include <stdlib.h>
 
 #include "../commands.h"
-#include "candidate.h"
+#include "../config/candidate.h"
 #include "keys.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "peers.h"
-#include "resolve.h"
+#include "../config/resolve.h"
 #include "../cli/text.h"
 
 #define LOSS_WARN_PPM 10000

@@ -10,9 +10,9 @@
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
-#include "keyfile.h"
+#include "../config/keyfile.h"
 #include "keys.h"
-#include "marker.h"
+#include "../config/marker.h"
 #include "rekey.h"
 
 struct ipc_keys rekey_wanted(const struct ipc_group_add *add, const uint8_t cluster[16])

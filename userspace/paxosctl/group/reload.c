@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "candidate.h"
+#include "../config/candidate.h"
 #include "drift.h"
 #include "groups.h"
 #include "keys.h"

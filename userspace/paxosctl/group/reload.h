@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_RELOAD_H
 #define PAXOSCTL_RELOAD_H
 
-#include "conf.h"
+#include "../config/conf.h"
 
 /*
  * Applies @conf to its running group, completely or not at all, and prints the changes.

@@ -19,10 +19,10 @@
 #include "../../lib/health.h"
 #include "../cli/output.h"
 #include "../disk/device.h"
-#include "candidate.h"
+#include "../config/candidate.h"
 #include "drift.h"
 #include "groups.h"
-#include "marker.h"
+#include "../config/marker.h"
 #include "restart.h"
 
 #define REHEARSAL_MS 5000

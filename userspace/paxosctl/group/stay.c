@@ -23,7 +23,7 @@
 #include "../cli/output.h"
 #include "../cli/systemd.h"
 #include "keyrotate.h"
-#include "refresh.h"
+#include "../config/refresh.h"
 #include "stay.h"
 
 #define LOOK_MS 10000	/* events may be lost, and names may change */

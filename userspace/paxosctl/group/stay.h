@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_STAY_H
 #define PAXOSCTL_STAY_H
 
-#include "conf.h"
+#include "../config/conf.h"
 
 /* Pauses before another attempt to start.  Returns false at once if systemd is not waiting. */
 bool stay_await_retry(void);

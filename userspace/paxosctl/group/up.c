@@ -15,12 +15,12 @@
 #include <unistd.h>
 
 #include "../commands.h"
-#include "../lock/attach.h"
-#include "conf.h"
+#include "../application/attach.h"
+#include "../config/conf.h"
 #include "drift.h"
 #include "groups.h"
 #include "keyrotate.h"
-#include "marker.h"
+#include "../config/marker.h"
 #include "../cli/output.h"
 #include "reload.h"
 #include "restart.h"

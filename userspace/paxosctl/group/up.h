@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "../cli/args.h"
-#include "conf.h"
+#include "../config/conf.h"
 
 /* A configuration file and its group. */
 struct up {

@@ -16,7 +16,7 @@
 #include "../commands.h"
 #include "../disk/signature.h"
 #include "../disk/udev.h"
-#include "../group/conf.h"
+#include "../config/conf.h"
 #include "inspect.h"
 
 /* A device in use may change under our eyes: damage must be seen so often. */

@@ -14,7 +14,7 @@
 #include "acquire.h"
 #include "keeper.h"
 #include "process.h"
-#include "table.h"
+#include "../application/table.h"
 
 #define HOLD_FD_MIN 10		/* shell scripts use the lower numbers */
 #define RELEASE_WAIT_US 100000

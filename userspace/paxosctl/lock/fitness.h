@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_LOCK_FITNESS_H
 #define PAXOSCTL_LOCK_FITNESS_H
 
-#include "../group/marker.h"
+#include "../config/marker.h"
 #include "floating.h"
 #include "note.h"
 #include "request.h"

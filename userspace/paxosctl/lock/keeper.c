@@ -19,7 +19,7 @@
 #include "guard.h"
 #include "keeper.h"
 #include "process.h"
-#include "table.h"
+#include "../application/table.h"
 
 /* A lock can be granted with part of its lease gone, just before the next renewal. */
 #define FIRST_RENEWAL_US 1000000

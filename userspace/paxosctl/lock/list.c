@@ -13,7 +13,7 @@
 #include "../commands.h"
 #include "note.h"
 #include "request.h"
-#include "table.h"
+#include "../application/table.h"
 
 /* A request, or a host that would queue but cannot. */
 struct line {

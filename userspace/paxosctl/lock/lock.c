@@ -23,7 +23,7 @@
 #include "keeper.h"
 #include "process.h"
 #include "relay.h"
-#include "table.h"
+#include "../application/table.h"
 
 #define TOKEN_VARIABLE "PAXOS_LOCK_TOKEN="
 #define EXIT_WAIT_MS 1000	/* for processes that are already exiting */

@@ -9,7 +9,7 @@
 #include "note.h"
 #include "process.h"
 #include "request.h"
-#include "table.h"
+#include "../application/table.h"
 
 #define SLACK_MS 10000		/* in addition to the holder's term, which exceeds its --grace */
 

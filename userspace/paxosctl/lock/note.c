@@ -15,7 +15,7 @@
 
 #include "../cli/args.h"
 #include "note.h"
-#include "table.h"
+#include "../application/table.h"
 
 static const struct {
 	const char *keyword, *text;

@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_LOCK_NOTE_H
 #define PAXOSCTL_LOCK_NOTE_H
 
-#include "queue.h"
+#include "../application/queue.h"
 
 /* The longest lock name that leaves room for any note's suffix. */
 #define NOTE_LOCK_NAME_MAX 45

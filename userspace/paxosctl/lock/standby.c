@@ -6,11 +6,11 @@
 #include "../../lib/ipc.h"
 #include "../cli/output.h"
 #include "../commands.h"
-#include "../group/conf.h"
-#include "../group/marker.h"
+#include "../config/conf.h"
+#include "../config/marker.h"
 #include "note.h"
 #include "process.h"
-#include "table.h"
+#include "../application/table.h"
 
 #define LEAVE_MS 60000
 #define RETURN_MS 5000

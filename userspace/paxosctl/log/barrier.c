@@ -12,7 +12,7 @@
 
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../status/queued.h"
+#include "../health/queued.h"
 #include "barrier.h"
 
 #define POLL_US 2000

@@ -9,11 +9,11 @@
 
 #include <paxos/application.h>
 
-#include "../application/guard.h"
+#include "../health/guard.h"
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../status/queued.h"
-#include "../status/verdict.h"
+#include "../health/queued.h"
+#include "../health/verdict.h"
 #include "claim.h"
 
 json_t *claims_json(const struct ipc_status *status)

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "../commands.h"
-#include "../status/queued.h"
+#include "../health/queued.h"
 #include "interrupt.h"
 #include "outcome.h"
 #include "../cli/output.h"

@@ -8,10 +8,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "../application/guard.h"
+#include "../health/guard.h"
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../status/queued.h"
+#include "../health/queued.h"
 #include "claim.h"
 
 static int slot_words(const struct args *args, uint64_t *slot)

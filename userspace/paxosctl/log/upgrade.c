@@ -4,7 +4,7 @@
 
 #include "../commands.h"
 #include "../cli/node.h"
-#include "../status/queued.h"
+#include "../health/queued.h"
 #include "paxos/version.h"
 #include "upgrade.h"
 

@@ -21,8 +21,8 @@
 #include "../../lib/snapshot/store.h"
 #include "../cli/output.h"
 #include "../commands.h"
-#include "../disk/procedures.h"
-#include "../procedure/file.h"
+#include "../recover/procedures.h"
+#include "../cli/file.h"
 #include "request.h"
 
 #define AGAIN (-1)	/* in place of an exit status: the directory has a new snapshot */

@@ -5,7 +5,7 @@
 
 #include "../../lib/machine/marker.h"
 #include "../application/application.h"
-#include "../status/queued.h"
+#include "../health/queued.h"
 
 #define PROGRAM_WAIT_MS 60000	/* by default, for a digest or a snapshot */
 

@@ -21,9 +21,9 @@
 #include "../cli/text.h"
 #include "../disk/backing.h"
 #include "../disk/layout.h"
-#include "../group/keyfile.h"
-#include "../group/marker.h"
-#include "../procedure/file.h"
+#include "../config/keyfile.h"
+#include "../config/marker.h"
+#include "../cli/file.h"
 #include "plan.h"
 
 #define PLAN_FILE "sandbox.json"

@@ -18,10 +18,10 @@
 #include "../commands.h"
 #include "../disk/layout.h"
 #include "../group/groups.h"
-#include "../group/setting.h"
+#include "../config/setting.h"
 #include "../group/up.h"
-#include "../lock/attach.h"
-#include "../status/verdict.h"
+#include "../application/attach.h"
+#include "../health/verdict.h"
 #include "example.h"
 #include "plan.h"
 

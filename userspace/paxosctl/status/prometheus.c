@@ -15,7 +15,7 @@
 
 #include "../../lib/history.h"
 #include "../application/application.h"
-#include "../group/conf.h"
+#include "../config/conf.h"
 #include "fields.h"
 #include "histogram.h"
 #include "../cli/node.h"
@@ -23,8 +23,8 @@
 #include "prometheus.h"
 #include "services.h"
 #include "../cli/text.h"
-#include "unfinished.h"
-#include "verdict.h"
+#include "../health/unfinished.h"
+#include "../health/verdict.h"
 
 struct metric {
 	const char *name;

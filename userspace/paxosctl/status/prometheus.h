@@ -3,9 +3,9 @@
 #define PAXOSCTL_PROMETHEUS_H
 
 #include "../../lib/ipc.h"
-#include "../lock/queue.h"
-#include "../lock/table.h"
-#include "verdict.h"
+#include "../application/queue.h"
+#include "../application/table.h"
+#include "../health/verdict.h"
 
 /* One group of this node, as both commands tell of it. */
 struct observed {

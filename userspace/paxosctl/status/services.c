@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "../lock/note.h"
-#include "../lock/table.h"
+#include "../application/table.h"
 #include "services.h"
 
 void services_read(const char *group, struct lock_queue *queue)

@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_STATUS_SERVICES_H
 #define PAXOSCTL_STATUS_SERVICES_H
 
-#include "../lock/queue.h"
+#include "../application/queue.h"
 
 /* A lock that should always have a holder, because a request for it is movable or kept out. */
 struct service {

@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "../commands.h"
-#include "../group/conf.h"
+#include "../config/conf.h"
 #include "histogram.h"
 #include "../cli/output.h"
 #include "prometheus.h"

@@ -26,8 +26,8 @@
 #include "../log/claim.h"
 #include "../log/upgrade.h"
 #include "fields.h"
-#include "verdict.h"
-#include "why.h"
+#include "../health/verdict.h"
+#include "../health/why.h"
 
 /* The module knows only the kernel's configuration.  The driver or its device can be absent. */
 static bool detects_vm_restore(const struct ipc_status *status)

@@ -11,7 +11,7 @@
 
 #include "../status/histogram.h"
 #include "../application/application.h"
-#include "../status/verdict.h"
+#include "../health/verdict.h"
 #include "../cli/node.h"
 #include "../cli/text.h"
 #include "draw.h"

@@ -14,9 +14,9 @@
 #include <unistd.h>
 
 #include "../inspect/reader.h"
-#include "../procedure/file.h"
+#include "../cli/file.h"
 #include "copy.h"
-#include "layout.h"
+#include "../disk/layout.h"
 
 struct copier {
 	struct copy *copy;

@@ -10,7 +10,7 @@
 
 #include "../cli/output.h"
 #include "../cli/systemd.h"
-#include "step.h"
+#include "../cli/step.h"
 #include "unit.h"
 
 /* Its standard output must not mix with the procedure's result. */

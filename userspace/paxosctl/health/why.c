@@ -8,16 +8,15 @@
  * a command that needs it first says what would be lost.
  */
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
 #include "../../lib/history.h"
-#include "../application/advice.h"
+#include "advice.h"
 #include "../application/application.h"
-#include "../group/conf.h"
+#include "../config/conf.h"
 #include "../group/keys.h"
 #include "../group/restart.h"
 #include "../cli/node.h"
@@ -29,22 +28,10 @@
 #include "verdict.h"
 #include "why.h"
 
-#define LINE_MAX_BYTES (512 + 2 * SHELL_TEXT_MAX)
 #define ERASE "erase its disk (confirm that if the command asks)"
 
 /* The node's device as an argument of a command.  It is valid until the end of the block. */
 #define DEVICE_ARGUMENT(status) text_shell((status)->device, (char[SHELL_TEXT_MAX]) { 0 })
-
-void say(json_t *list, const char *format, ...)
-{
-	char line[LINE_MAX_BYTES];
-	va_list arguments;
-
-	va_start(arguments, format);
-	vsnprintf(line, sizeof(line), format, arguments);
-	va_end(arguments);
-	json_array_append_new(list, json_text(line));
-}
 
 const char *why_file(const struct ipc_status *status, char text[SHELL_TEXT_MAX])
 {

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_APPLICATION_GUARD_H
 #define PAXOSCTL_APPLICATION_GUARD_H
 
-#include "../status/queued.h"
+#include "queued.h"
 
 /* These return an exit status.  They may wait for an application, within @queued's timeout. */
 

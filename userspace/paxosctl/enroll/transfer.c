@@ -6,8 +6,8 @@
 
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../status/queued.h"
-#include "lookup.h"
+#include "../health/queued.h"
+#include "../group/lookup.h"
 
 static int leader_transfer_run(const struct args *args)
 {

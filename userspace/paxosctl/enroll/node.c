@@ -7,31 +7,13 @@
 #include "../cli/output.h"
 #include "../group/groups.h"
 #include "../group/up.h"
-#include "../status/wait.h"
+#include "../health/wait.h"
 #include "node.h"
-#include "step.h"
-#include "unit.h"
+#include "../cli/step.h"
+#include "../config/unit.h"
 
 #define START_MS 30000		/* for the unit to create the group */
 #define POLL_MS 50
-
-int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
-{
-	int error, code;
-	struct ipc *ipc = ipc_get(&code);
-
-	*running = false;
-	if (!ipc)
-		return code;
-	error = ipc_status(ipc, conf->group, status);
-	*running = !error;
-	if (error)
-		return error == -ENOENT ? EXIT_DONE : ipc_fail(ipc, error);
-	if (device_is_running(conf->device, status->device))
-		return EXIT_DONE;
-	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(device)],
-			 "the running node has another device: see paxosctl config diff");
-}
 
 int node_wait(const struct conf *conf, const char *condition)
 {

@@ -14,7 +14,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "../cli/output.h"
+#include "output.h"
 #include "file.h"
 
 #define DESCRIPTORS "/proc/self/fd"

@@ -11,9 +11,10 @@
 #include "../../lib/log/reporter.h"
 #include "../../lib/log/skip.h"
 #include "../cli/connection.h"
-#include "../status/why.h"
+#include "why.h"
 #include "advice.h"
-#include "application.h"
+#include "../application/application.h"
+#include "../cli/output.h"
 
 static bool needs_snapshot(const struct application *app)
 {

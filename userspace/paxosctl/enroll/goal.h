@@ -2,7 +2,7 @@
 #ifndef PAXOSCTL_GOAL_H
 #define PAXOSCTL_GOAL_H
 
-#include "../status/queued.h"
+#include "../health/queued.h"
 
 /*
  * Sets *@holds if the group's membership already is what @change asks for, and *@slot to

@@ -13,7 +13,7 @@
 #include "../application/application.h"
 #include "../group/profile.h"
 #include "../group/restart.h"
-#include "../lock/table.h"
+#include "../application/table.h"
 #include "unfinished.h"
 #include "verdict.h"
 

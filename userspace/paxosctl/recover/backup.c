@@ -10,13 +10,13 @@
 #include <unistd.h>
 
 #include "../application/application.h"
-#include "../procedure/file.h"
-#include "../procedure/step.h"
-#include "../status/queued.h"
-#include "backing.h"
+#include "../cli/file.h"
+#include "../cli/step.h"
+#include "../health/queued.h"
+#include "../disk/backing.h"
 #include "copy.h"
-#include "dormant.h"
-#include "layout.h"
+#include "../disk/dormant.h"
+#include "../disk/layout.h"
 #include "procedures.h"
 
 #define WAIT_MS 60000	/* without --timeout; an attempt that has begun is completed */

@@ -11,7 +11,7 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 #include "edit.h"
-#include "file.h"
+#include "../cli/file.h"
 
 #define LOCK_WAIT_MS 10000
 #define LOCK_POLL_MS 20

@@ -17,7 +17,7 @@
 #include <string.h>
 
 #include "../inspect/reader.h"
-#include "holder.h"
+#include "../disk/holder.h"
 #include "survey.h"
 #include "../../../kmod/core/format/ballot.h"
 

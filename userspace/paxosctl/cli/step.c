@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../cli/output.h"
+#include "output.h"
 #include "step.h"
 
 static struct {

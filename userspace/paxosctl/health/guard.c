@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "application.h"
+#include "../application/application.h"
 #include "guard.h"
 
 #define PATIENCE_MS (2 * IPC_REPORT_MS)

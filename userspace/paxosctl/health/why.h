@@ -7,14 +7,9 @@
 #include "../../lib/ipc.h"
 #include "../cli/text.h"
 
-#define WHY_RECENT_MS 60000	/* a stray that came longer ago asks for nothing any more */
-
 /* The node's GROUP|FILE as an argument of a command.  It is valid until the end of the block. */
 #define FILE_ARGUMENT(status) why_file(status, (char[SHELL_TEXT_MAX]) { 0 })
 const char *why_file(const struct ipc_status *status, char text[SHELL_TEXT_MAX]);
-
-/* Appends a line of advice to @list. */
-void say(json_t *list, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Why nothing is chosen: what to do about it, and whose datagrams were dropped. */
 json_t *why_advice_json(const struct ipc_status *status);

@@ -13,8 +13,8 @@
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
-#include "../procedure/file.h"
-#include "../procedure/step.h"
+#include "../cli/file.h"
+#include "../cli/step.h"
 #include "keyfile.h"
 
 /* A file that was just made for it is for nobody else's eyes; key files must not be. */

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_EDIT_H
 #define PAXOSCTL_EDIT_H
 
-#include "../group/conf.h"
+#include "conf.h"
 
 struct edit {
 	const char *value[SETTINGS_MAX];	/* by SETTING(); NULL: keep it; "": remove it */

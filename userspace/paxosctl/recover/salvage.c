@@ -18,11 +18,11 @@
 #include <uuid/uuid.h>
 
 #include "../commands.h"
-#include "../group/conf.h"
-#include "device.h"
+#include "../config/conf.h"
+#include "../disk/device.h"
 #include "../inspect/inspect.h"
-#include "layout.h"
-#include "holder.h"
+#include "../disk/layout.h"
+#include "../disk/holder.h"
 #include "rebuild.h"
 #include "salvage.h"
 #include "../cli/text.h"

@@ -3,10 +3,8 @@
 #ifndef PAXOSCTL_PROCEDURE_NODE_H
 #define PAXOSCTL_PROCEDURE_NODE_H
 
-#include "../group/conf.h"
+#include "../config/conf.h"
 
-/* Sets *@running, and @status if the node runs.  Fails if it runs on another device. */
-int node_look(const struct conf *conf, struct ipc_status *status, bool *running);
 /* As paxosctl wait, without its output. */
 int node_wait(const struct conf *conf, const char *condition);
 int node_stop(const struct conf *conf);

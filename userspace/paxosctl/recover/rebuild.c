@@ -11,10 +11,10 @@
 #include <unistd.h>
 #include <uuid/uuid.h>
 
-#include "../procedure/file.h"
-#include "backing.h"
-#include "durability.h"
-#include "layout.h"
+#include "../cli/file.h"
+#include "../disk/backing.h"
+#include "../disk/durability.h"
+#include "../disk/layout.h"
 #include "rebuild.h"
 
 struct writer {

@@ -13,19 +13,19 @@
 #include <time.h>
 
 #include "../application/application.h"
-#include "../application/guard.h"
+#include "../health/guard.h"
 #include "../commands.h"
-#include "../status/queued.h"
-#include "candidate.h"
-#include "conf.h"
+#include "../health/queued.h"
+#include "../config/candidate.h"
+#include "../config/conf.h"
 #include "goal.h"
-#include "hostname.h"
-#include "lookup.h"
+#include "../group/hostname.h"
+#include "../group/lookup.h"
 #include "member.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
-#include "peers.h"
-#include "resolve.h"
+#include "../group/peers.h"
+#include "../config/resolve.h"
 #include "../cli/text.h"
 
 #define TIMEOUT_MS 60000	/* without --timeout: catching up may take a while */

@@ -3,7 +3,7 @@
 #ifndef PAXOSCTL_UNIT_H
 #define PAXOSCTL_UNIT_H
 
-#include "../group/conf.h"
+#include "conf.h"
 
 /* Would the unit run the node of @conf? */
 bool unit_exists(const struct conf *conf);
