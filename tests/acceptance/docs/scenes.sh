@@ -179,7 +179,12 @@ needs_kernel_setting() {
 		[[ $(on 2 'paxosctl up blocklist' 2>&1) = *"start it with kernel = machine"* ]]
 }
 
-after() { # scene
+# Nothing is left of the group, and create accepts the name and the disks without --force.
+is_deleted() {
+	on_each "1 2 3" '[ -z "$(paxosctl -b group list; ls /etc/paxos)" ]' && new_group && works "1 2 3"
+}
+
+after() { # scene [plain]
 	reusable=false
 	case $1 in
 	tutorial)
@@ -198,6 +203,7 @@ after() { # scene
 	restore)
 		works "1 2 3" && on 1 'grep "^42 .* SET greeting oops" /srv/lost-writes.txt' &&
 			rm -r /ext4/?/srv/*.{old,backup,txt} ;;
+	delete-a-group) is_deleted && reusable=true ;;
 	add-a-node) works "1 2 3 4" ;;
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;
@@ -205,7 +211,8 @@ after() { # scene
 	recover-from-a-lost-majority) works "1 4 5" && has_new_key && rm /hosts/1/node1.img ;;
 	restore-a-backup-of-the-log) works "1 2 3" && rm /hosts/1/kv.backup ;;
 	recover-from-damaged-disks)
-		has_new_key && works "1 2 3" &&
+		# The commands for a plain log leave the key to the numbered steps.
+		{ [ "${2-}" = plain ] || has_new_key; } && works "1 2 3" &&
 			on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
