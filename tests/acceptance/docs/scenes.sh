@@ -181,7 +181,7 @@ needs_kernel_setting() {
 
 # Nothing is left of the group, and create accepts the name and the disks without --force.
 is_deleted() {
-	on_each "1 2 3" '[ -z "$(paxosctl -b group list; ls /etc/paxos)" ]' && new_group && works "1 2 3"
+	[ -z "$(on_each "1 2 3" 'paxosctl -b group list; ls /etc/paxos')" ] && new_group && works "1 2 3"
 }
 
 after() { # scene [plain]
