@@ -19,7 +19,7 @@ actions. The foreign keys of all tables are then checked at the end of the write
 
 A database that an earlier release has written to keeps that release's rules. Those of 0.3.0 ignore
 foreign keys, and refuse AUTOINCREMENT, dates and random numbers. When all hosts run this program,
-send {"upgrade": true} to one of them; see upgrade.md. That cannot be undone. The read
+send {"upgrade": true} to one of them; see older-versions.md. That cannot be undone. The read
 "PRAGMA foreign_key_check" lists old rows that violate a key.
 
 python.md says what to do with a damaged database, and how to upgrade SQLite and Python.
