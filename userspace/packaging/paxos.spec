@@ -188,7 +188,8 @@ fi
 
 %changelog
 * Sun Jan 03 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.6.0-1
-- Read upgrade.md first. New groups use log format 5, which 0.5.0 cannot read
+- Read older-versions.md first
+- New groups use log format 5, which 0.5.0 cannot read
 - Fix the loss of values from journals in files, on a full file system or Btrfs
 - propose --lines keeps its order; add learn --sync, --tail and --log
 - Fix an oops after a kernel module's failed init; add paxos_cancel()
@@ -196,15 +197,15 @@ fi
 - libpaxos verifies a host whose clock is slow
 
 * Sat Jan 02 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.5.0-1
-- Read upgrade.md first. The log format does not change
-- Update copies of the systemd drop-in for locks
+- Read older-versions.md first. The log format does not change
+- Correct the systemd drop-in for locks
 - A tie-breaker among five or more voters waits for more copies
 - Journals in files commit faster, and idle nodes test their disks
 - A rebuilt host inherits its settings; add paxosctl retire and learn --since
 - libpaxos limits the work that other hosts request
 
 * Thu Dec 31 2026 paxos.ko maintainers <maintainers@paxos.example> - 0.4.0-1
-- Read upgrade.md first. The log format does not change
+- Read older-versions.md first. The log format does not change
 - Add state machines for kernel modules
 - Add paxosctl create, join, key rotate, resize, recover, and backup of a log
 - Health checks fail for a node without progress or a stopped application
