@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * The journal's internal state, and the functions that its source files share.  README.md lists
- * these files.
+ * The journal's internal state, and the functions that its source files share.
  */
 #ifndef _PAXOS_JOURNAL_PRIVATE_H
 #define _PAXOS_JOURNAL_PRIVATE_H

@@ -7,6 +7,8 @@
  * journal's write bios one at a time, and completes each when it is durable in the file.
  * ../disk/README.md, "Journals in files", says why this is durable.
  *
+ * backing.h notices that the file was deleted or truncated.
+ *
  * This file owns struct paxos_backing.  Everything runs in process context.
  */
 #define pr_fmt(fmt) "paxos: " fmt

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The IPv4 or IPv6 UDP socket of a group, and helpers for addresses.
+ * The socket can be in a VRF, and uses segmentation and receive offload.
  *
  * The socket is bound in the netlink handler of `group add`, with the caller's permissions.  A
  * kernel socket holds no reference to its network namespace, so the namespace's exit hook closes it
