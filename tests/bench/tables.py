@@ -24,43 +24,6 @@ def cell(figure: Callable[..., Series | float], /, *arguments: object, **keyword
     return str(value) if isinstance(value, Series) else number(value)
 
 
-# The first table of README.md: the scenario and the text of a row in ROWS, and its label there.
-HEADLINES = [
-    ("files", "Median commit on 2 ms disks, file on ext4, ms",
-     "Median commit on 2 ms disks with ext4, ms"),
-    ("paced", "Thousand instructions per commit at 200 values a second, file on ext4",
-     "Thousand instructions per commit at 200 values a second, on ext4"),
-    ("paced", "The same at depth 64, file on ext4",
-     "The same with 64 requests always in flight"),
-    ("start", "First commit after all voters start / election timeout",
-     "First commit after all voters start, in election timeouts"),
-    ("follower", "Write on a follower / RTT",
-     "Write on a follower, in round trips"),
-    ("loss", "Follower, depth 1: throughput at 5% loss / lossless",
-     "Share of the throughput that remains at 5% packet loss"),
-    ("stop", "Pause at a planned stop of the leader / RTT",
-     "Pause at a planned stop of the leader, in round trips"),
-    ("crash", "Pause after a crash / election timeout",
-     "Pause after a crash of the leader, in election timeouts"),
-    ("far-tuned", "MB per round trip with TCP buffers of 32 MiB",
-     "MB per round trip on a long link, with etcd's TCP buffers at 32 MiB"),
-    ("thin", "10 Mbit/s, short queue: goodput / link",
-     "Share of a 10 Mbit/s link that carries committed values"),
-    ("locks", "Hand-over after an exit, ms",
-     "Lock hand-over after the holder's exit, ms"),
-    ("memory", "Memory of an idle group on one node, MiB",
-     "Memory of an idle group on one node, MiB"),
-]
-
-
-def headlines(results: Results) -> str:
-    rows = {(row.scenario, row.what): row for row in ROWS}
-    return table(["Scenario", "Figure", "paxos.ko", "etcd"],
-                 [[f"`{scenario}`", label,
-                   *(str(rows[scenario, what].value(results, system)) for system in ("paxos", "etcd"))]
-                  for scenario, what, label in HEADLINES])
-
-
 def figures(results: Results) -> str:
     rows = [[f"`{row.scenario}`", row.what, str(ours), str(row.value(results, "etcd") or "")]
             for row in ROWS if (ours := row.value(results, "paxos"))]
@@ -78,8 +41,8 @@ def goals(results: Results, scenarios: Container[str]) -> str:
     return table(["Scenario", "Figure", "paxos.ko", "Goal", "", "etcd"], rows) if rows else ""
 
 
-def loads(results: Results, scenarios: Container[str] = SCENARIOS.keys() - {"sweep"}) -> str:
-    """The absolute figures behind the ratios."""
+def loads(results: Results, scenarios: Container[str]) -> str:
+    """The absolute figures behind the ratios, as a run prints them."""
     rows = []
     for scenario in filter(scenarios.__contains__, SCENARIOS):
         for system in SCENARIOS[scenario]:
@@ -192,5 +155,5 @@ def runs(results: Results) -> str:
 
 TABLES: dict[str, Callable[[Results], str]] = {
     function.__name__: function
-    for function in (headlines, figures, loads, cost, bounds, depths, sizes, memory, stream_rates,
-                     stream_memory, stream_cost, runs)}
+    for function in (figures, cost, bounds, depths, sizes, memory, stream_rates, stream_memory,
+                     stream_cost, runs)}
