@@ -61,11 +61,13 @@ static const struct file_operations flushing_ops = { .fsync = flush_and_fsync };
 
 /*
  * No fsync is trusted to flush the disk, except that of a recent XFS.  Btrfs names no disk, and
- * flushes its own.  paxosctl warns about every file system that names none.
+ * flushes its own.  So does bcachefs, which keeps naming its first disk after it has released it.
+ * paxosctl warns about both, and about every other file system that names none.
  */
 static bool needs_flush(const struct super_block *sb)
 {
-	return sb->s_bdev && !(sb->s_magic == XFS_SUPER_MAGIC && PAXOS_XFS_ALWAYS_FLUSHES);
+	return sb->s_bdev && strcmp(sb->s_type->name, "bcachefs") &&
+	       !(sb->s_magic == XFS_SUPER_MAGIC && PAXOS_XFS_ALWAYS_FLUSHES);
 }
 
 /* Make all earlier writes to the file durable. */
