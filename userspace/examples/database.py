@@ -106,7 +106,7 @@ def check_integrity(db: sqlite3.Connection, table: str | None = None) -> set[str
 
 
 def is_plain(db: sqlite3.Connection, index: str, version: int) -> bool:
-    """Only damage is known to make such an index stale. For quotes, see Version3.execute()."""
+    """Damage is the usual cause if such an index is stale. For quotes, see Version3.execute()."""
     return not db.execute(
         """SELECT 1 FROM sqlite_schema s, pragma_index_list(s.tbl_name) l, pragma_index_info(s.name) i
            LEFT JOIN pragma_table_xinfo(s.tbl_name) c ON c.cid = i.cid
