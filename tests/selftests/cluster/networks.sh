@@ -124,8 +124,9 @@ new_member_has_both() {
 		comes_true 5 refuses 0 "$(address_in 2 4)" px $i peer list kv &&
 			px $i config diff "$(conf $i)" || return
 	done
-	switch 1 down && px 4 -t 2 propose kv "from the new member" && switch 1 up &&
-		px 1 member remove kv 4 && stop_node 4 && comes_true 20 all_use 1
+	px 1 member promote kv 4 && switch 1 down && px 4 -t 2 propose kv "from the new member" &&
+		comes_true 5 refuses 4 "repair the network to $(address 4)" px 1 status kv --strict &&
+		switch 1 up && px 1 member remove kv 4 && stop_node 4 && comes_true 20 all_use 1
 }
 
 restarts_on_second() {

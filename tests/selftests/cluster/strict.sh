@@ -126,9 +126,16 @@ a_file_is_mistyped() {
 	found 3 && sed -i s/10.1.0.3:/10.1.0.33:/ "$(conf 2)" && agrees address "1 2 3" "1 2 3" "1 3"
 }
 
+# The edit may be the first step of a move, so a planned stop is allowed.
+own_address_is_edited() {
+	found 3 && at 3 ip address add 10.1.0.33/24 dev eth0 && sed -i s/10.1.0.3:/10.1.0.33:/ "$(conf 3)" &&
+		agrees address "1 2 3" "1 2 3" "1 2" && px 3 wait kv safe-to-stop
+}
+
+# A changed port in the file must not fail the check either.
 a_port_changes() {
-	found 3 && stop_node 3 && sed -i s/10.1.0.3:7400/10.1.0.3:7401/ "$(conf 3)" &&
-		px 3 up "$(conf 3)" && agrees address "1 2 3" "1 2 3" "1 2 3"
+	found 3 && sed -i s/10.1.0.3:7400/10.1.0.3:7401/ "$(conf 3)" && comes_true 5 passes 3 &&
+		stop_node 3 && px 3 up "$(conf 3)" && agrees address "1 2 3" "1 2 3" "1 2 3"
 }
 
 tie_breaker() { echo "/^.peer $1/a leader = never"; } # node
@@ -140,6 +147,7 @@ if thorough; then
 	scenario "the same after a mistyped member move" move_is_forgotten 10.1.0.45:7400
 	scenario "no host passes if no file has the new address" no_file_is_changed
 	scenario "a host fails if its file is mistyped" a_file_is_mistyped
+	scenario "a host fails if its file has a new address for it" own_address_is_edited
 	scenario "all hosts pass if they follow a new port" a_port_changes
 	for link in "1 2 one-way" "2 1 one-way" "1 2 both" "2 3 one-way"; do
 		# shellcheck disable=SC2086 # several words

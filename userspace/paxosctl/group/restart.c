@@ -113,7 +113,10 @@ static bool loses_peer(const struct conf *conf, const struct ipc_status *status,
 {
 	const struct conf_peer *listed = conf_find_peer(conf, peer->node);
 
-	if (candidate_record_works(peer))
+	/* If only the port differs, NAT has assigned it, and a restarted node follows it again. */
+	if (candidate_record_works(peer) ||
+	    (!peer->second.family && peer->recorded.family &&
+	     address_equal(&peer->first, &peer->recorded)))
 		return false;
 	if (!listed)
 		return peer->recorded.family || has_first_members(status);
@@ -129,6 +132,10 @@ static int fail_peer(const struct conf *conf, const struct ipc_status *status,
 	const struct conf_peer *listed = conf_find_peer(conf, peer->node);
 	char address[ADDRESS_TEXT_MAX];
 
+	if (address_equal(&peer->address, &peer->second))
+		return conf_fail(conf, EXIT_REFUSED, listed ? listed->line : 0,
+				 "it would lose its link to node %u, which answers only at its second address: repair the network to %s, or put both addresses into [peer %u]",
+				 peer->node, address_print(&peer->first, address), peer->node);
 	address_print(&peer->address, address);
 	if (listed || !peer->recorded.family)
 		return conf_fail(conf, EXIT_REFUSED, listed ? listed->line : 0,
@@ -148,8 +155,23 @@ static int check_peers(const struct conf *conf, const struct ipc_status *status)
 	return EXIT_DONE;
 }
 
+/* The peers follow a new port.  Whether they know a new address, this host cannot tell. */
+static int check_own_address(const struct conf *conf, const struct ipc_status *status)
+{
+	union address next = conf->add.listen;
+	char text[ADDRESS_TEXT_MAX];
+
+	next.v4.sin_port = status->listen.v4.sin_port;
+	if (!address_is_host(&next) || !address_is_host(&status->listen) ||
+	    address_equal(&next, &status->listen))
+		return EXIT_DONE;
+	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(listen)],
+			 "it would leave the address at which the others know it: put %s back, or finish \"Change an address\" in members.md",
+			 address_print(&status->listen, text));
+}
+
 /* Runs in the child, which leaves it to _exit() to release the memory. */
-static int rehearse(const struct ipc_status *status, const char *path)
+static int rehearse(const struct ipc_status *status, const char *path, bool planned)
 {
 	struct conf conf;
 	struct drift drift = { .conf = &conf, .status = *status };
@@ -164,7 +186,8 @@ static int rehearse(const struct ipc_status *status, const char *path)
 	conf.add.listen.v4.sin_port = 0;
 	return drift_refuse(&drift, prevents_return, "see paxosctl config diff") ?:
 	       conf_check_listen(&conf) ?: check_peers(&conf, status) ?:
-	       check_journal(&conf, status);
+	       check_journal(&conf, status) ?:
+	       (planned ? EXIT_DONE : check_own_address(&conf, status));
 }
 
 /* Finds the error among the JSON objects that the child wrote to @fd. */
@@ -197,7 +220,8 @@ static const char *await_child(pid_t child, int alive, int output, char text[RES
 	return result ? read_error(output, text) : NULL;
 }
 
-const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_TEXT_MAX])
+const char *restart_obstacle(const struct ipc_status *status, bool planned,
+			     char text[RESTART_TEXT_MAX])
 {
 	const char *obstacle = text;
 	int output, alive[2] = { -1, -1 };
@@ -219,7 +243,7 @@ const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_
 		dup2(output, STDERR_FILENO);
 		settings = (struct settings) { .json = true };
 		output_context(NULL);
-		_exit(rehearse(status, path));
+		_exit(rehearse(status, path, planned));
 	}
 	snprintf(text, RESTART_TEXT_MAX, "cannot check its files: %s", strerror(errno));
 	close(alive[1]);

@@ -230,7 +230,7 @@ void verdict_of(const struct ipc_status *status, struct verdict *verdict)
 void verdict_check_restart(const struct ipc_status *status, struct verdict *verdict)
 {
 	char text[RESTART_TEXT_MAX];
-	const char *obstacle = verdict->trouble[0] ? NULL : restart_obstacle(status, text);
+	const char *obstacle = verdict->trouble[0] ? NULL : restart_obstacle(status, false, text);
 
 	if (!obstacle)
 		return;

@@ -204,7 +204,7 @@ static int check_restart(struct ipc *ipc, const char *group)
 		return ipc_fail(ipc, error);
 	if (status.state == PAXOS_STATE_REMOVED || status.state == PAXOS_STATE_FORGOTTEN)
 		return EXIT_DONE;
-	obstacle = restart_obstacle(&status, text);
+	obstacle = restart_obstacle(&status, true, text);
 	if (!obstacle)
 		return EXIT_DONE;
 	return fail(EXIT_UNHEALTHY, "node %u of group %s would not return after a stop: %s; accept that with --force",
