@@ -144,7 +144,7 @@ ok "a new host returns after a reboot" temporary_address
 # resolves N=BYTE...: only these names exist, and hostN is 10.1.0.BYTE.  As on Debian, host1 is 127.0.1.1.
 resolves() {
 	local pair
-	echo "127.0.1.1 host1" >/etc/hosts
+	hostname host1 && echo "127.0.1.1 host1" >/etc/hosts
 	for pair; do echo "10.1.0.${pair#*=} host${pair%=*}" >>/etc/hosts; done
 }
 
@@ -167,6 +167,7 @@ doubtful_names() {
 		refuses 5 "no member" on 1 member remove kv 10.1.0.4:7401 &&
 		refuses 1 "cannot resolve host4" on 1 --idempotent member remove kv host4 &&
 		resolves 2=2 && refuses 1 "if you mean node 3" on 1 member remove kv host3 &&
+		echo "127.0.1.1 host4" >>/etc/hosts && refuses 1 host4 on 1 member remove kv host4 &&
 		members_are "1 2 3 4"
 }
 

@@ -47,11 +47,20 @@ rejoins() {
 		lacks '10.1.0.3:7400' px 1 peer list kv && lacks 'member move' px 1 status kv
 }
 
+# As after a join, only the log tells node 1 the address of node 3.
+is_recorded() {
+	px 1 member move kv 3 10.1.0.3:7401 && px 1 member move kv 3 10.1.0.3:7400 && stop_node 1 &&
+		write_conf 1 1 2 && px 1 up "$(conf 1)" && all_are_healthy &&
+		lacks '10.1.0.3:7400' px 1 peer list kv
+}
+
 begin "a published port"
 ok "five disks" devices_up 5
 for host in 1 2 3; do blank $host; done
 ok "a node starts behind a published port" starts
 ok "it rejoins from a translated port after a restart, and no advice records that port" rejoins
+ok "a translated port does not contradict the address in the log" is_recorded
+ok "the node knows its public address" refuses 0 "node 3 is" px 9 --idempotent leader transfer kv 10.1.0.3
 stop_node 9
 ip netns del n9
 begin "end of nat"

@@ -30,7 +30,7 @@ static int find_replaced(const struct host *host, uint16_t *id, struct lookup *l
 
 	*lookup = (struct lookup) {
 		.listen = &roster->sponsor, .port = common_port(roster) ?: ADDRESS_DEFAULT_PORT,
-		.members = roster->members,
+		.joining = true, .members = roster->members,
 	};
 	for (unsigned int i = 0; i < roster->members; i++)
 		lookup->member[i] = (struct lookup_member) {

@@ -5,13 +5,17 @@
  * The name that status shows comes from a file, which may be outdated.  It can always make a host
  * ambiguous.  By itself, it selects a member only if there is a reason why the addresses differ.
  */
+#include <stdlib.h>
+#include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "../../lib/health.h"
 #include "../cli/output.h"
 #include "hostname.h"
 #include "lookup.h"
 #include "../config/resolve.h"
+#include "restart.h"
 
 static bool is_same_host(union address a, const union address *b)
 {
@@ -98,6 +102,19 @@ static int parse_host(const char *text, struct conf_peer *host)
 		    text, PAXOS_NODE_ID_MAX, conf_address_hint(text));
 }
 
+/* A cloned host often keeps the name of its original at 127.0.1.1. */
+static bool is_own_name(const struct lookup *lookup, const struct conf_peer *host)
+{
+	size_t length = strcspn(host->host, ".");
+	char own[CONF_HOST_MAX + 1] = "";
+
+	for (unsigned int i = 0; i < lookup->members; i++)
+		if (lookup->member[i].here && is_called(&lookup->member[i], host, 0))
+			return true;
+	return !gethostname(own, sizeof(own) - 1) && strcspn(own, ".") == length &&
+	       !strncasecmp(own, host->host, length);
+}
+
 int lookup_members(struct lookup *lookup, const char *text)
 {
 	struct conf_peer host = { 0 };
@@ -109,9 +126,25 @@ int lookup_members(struct lookup *lookup, const char *text)
 	port = host.port ?: ntohs(host.address.v4.sin_port);
 	if (host.host[0])
 		resolve_for(&host, lookup->listen);
+	if (host.is_self && !lookup->joining && !is_own_name(lookup, &host))
+		host.is_self = false;
 	if (!conf_has_port(text))
 		port = host.is_self ? 0 : lookup->port;
 	return match_host(lookup, &host, port);
+}
+
+/* Behind NAT, only the file has the address at which the others know this node. */
+static union address listed_address(const struct ipc_status *status)
+{
+	struct conf *conf = must(malloc(sizeof(*conf)));
+	union address address = { 0 };
+	char path[PATH_MAX];
+
+	if (!address_is_host(&status->listen) && restart_find_file(status, path) &&
+	    conf_peek(path, conf) && conf_find_peer(conf, status->node))
+		address = conf_find_peer(conf, status->node)->address;
+	free(conf);
+	return address;
 }
 
 /* This node is included after its removal, so that the command can be repeated on it. */
@@ -119,7 +152,7 @@ static void add_members(struct lookup *lookup, const struct ipc_status *status,
 			const struct hostnames *names)
 {
 	lookup->member[lookup->members++] = (struct lookup_member) {
-		.node = status->node, .address = { status->listen },
+		.node = status->node, .address = { status->listen, listed_address(status) },
 		.name = hostname_of(names, status->node), .here = true, .up = true,
 	};
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {

@@ -19,6 +19,7 @@ struct lookup {
 	const union address *listen;		/* of any member, to resolve names as it does */
 	in_port_t port;				/* of a HOST that has none; 0: any */
 	const union address *destination;	/* where the member is moving; may be NULL */
+	bool joining;				/* any loopback name means this host */
 	unsigned int members;
 	struct lookup_member member[PAXOS_NODES_MAX + 1];
 };
