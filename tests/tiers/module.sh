@@ -7,7 +7,8 @@ add_tier check cluster 160 "Nodes commit through a leader failure, restarts, pac
 	partition, also from kernel code. The guest has two CPUs and slub_debug."
 add_tier ci selftests 100 "Configuration files, netlink, permissions, 10,000 hostile messages and
 	2,000 datagrams. The guest has two CPUs and slub_debug."
-add_tier ci storage 140 "Disks that fail, lose writes, have zeroed blocks or are mixed up."
+add_tier ci storage 150 "Disks that fail, lose writes, have zeroed blocks or are mixed up. A stored
+	journal of each release opens."
 add_tier ci protocol 200 "Modes, leader transfer, membership, full journals, trimming,
 	deduplication and ordered streams. The strict check is compared with reality."
 add_tier ci timing 145 "Message delays, priority, memory pressure, learners and barriers. The cost of
@@ -100,7 +101,10 @@ tier_cluster() { checked_selftests "$cluster_parts teardown"; }
 tier_selftests() { checked_selftests "$interface_parts hostile teardown"; }
 tier_realtime() { selftests stock full 1500 "$realtime_parts"; }
 tier_protocol() { in_guest stock full 1500 "$protocol_parts" --virtual-time; }
-tier_storage() { in_guest stock full 1500 "$storage_parts" --virtual-time; }
+tier_storage() {
+	in_guest stock full 1500 "$storage_parts stored" --virtual-time \
+		--file tests/system/upgrade/journals:/journals --file tests/lab/releases:/
+}
 tier_timing() {
 	in_guest stock full 1500 "delay priority memory $timing_parts costs fairness" --virtual-time
 }

@@ -1309,6 +1309,17 @@ static void the_margin_holds_a_window_of_single_writes(struct kunit *test)
 	KUNIT_EXPECT_LE(test, (g->node->offset - address) * PAXOS_WINDOW, (u64)PAXOS_RING_MARGIN);
 }
 
+/* The number is the checksum that release 0.6.0 writes. */
+static void a_stamp_of_log_format_5_keeps_its_checksum(struct kunit *test)
+{
+	struct paxos_ring ring = { .disk_tag = 7, .scrambled = true };
+	struct paxos_sector sector = { .data = "value" };
+
+	paxos_sector_stamp(&sector, &ring, 1, 8192);
+	KUNIT_EXPECT_EQ(test, le32_to_cpu(sector.crc), 0xa9a0c22bu);
+	KUNIT_EXPECT_TRUE(test, paxos_sector_intact(&sector));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(records_of_every_type_come_back_as_written),
 	KUNIT_CASE(a_batch_without_records_says_the_promise),
@@ -1348,6 +1359,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(unreadable_parity_is_no_permanent_loss),
 	KUNIT_CASE(a_full_batch_has_room_for_parity),
 	KUNIT_CASE(the_margin_holds_a_window_of_single_writes),
+	KUNIT_CASE(a_stamp_of_log_format_5_keeps_its_checksum),
 	{}
 };
 
