@@ -143,6 +143,9 @@ build/application-mutant: build/application-mutant.c tests/test_application.o bu
 	$(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/health -w
 
+build/log-mutant: build/log-mutant.c tests/test_learn.o build/tool.a $(library)
+	$(link_test) $(CPPFLAGS) -Ipaxosctl/log -w
+
 check check-units: selected += $(tests)
 check check-files: selected += tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)
 check check-units check-files: $(tool) lib $(tests)

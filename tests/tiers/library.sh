@@ -67,7 +67,7 @@ tier_library-mutants() {
 		make -s -C tests/library mutants || status=1
 	make -s -C tests/library fuzz SECONDS="$(sized 4 60)" || status=1
 	tests/lab/run-mutants tests/library/backend/backend.mutants \
-		userspace/tests/application.mutants && return $status
+		userspace/tests/{application,log}.mutants && return $status
 }
 
 tier_library-powercuts() {

@@ -32,6 +32,7 @@ static uint64_t lost_from;	/* the no-ops from this slot on mark a salvage's loss
 static uint64_t generation_now;
 static unsigned int unnamed;	/* so many more statuses have no log id */
 static uint64_t delivered = 1;
+static uint64_t oldest = 1;	/* slot of a log that is not scripted */
 static uint64_t slots_read;	/* from a log that is not scripted */
 
 struct ipc *ipc_get(int *code)
@@ -79,7 +80,7 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 		.cluster = { generation_now == OTHER_CLUSTER },
 		.lineage = { .known = !unnamed, .id = { generation_now == OTHER_LOG ? 2 : LOG },
 			     .ancestors = 1, .ancestor = { { { ANCESTOR }, 2 } } },
-		.state = PAXOS_STATE_OK, .leader = 1, .first = 1, .delivered = delivered,
+		.state = PAXOS_STATE_OK, .leader = 1, .first = oldest, .delivered = delivered,
 	};
 	unnamed -= !!unnamed;
 	return 0;
@@ -88,9 +89,11 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 /* A log with few values, which has grown since its status was read. */
 static int dump_sparse_log(uint64_t from, uint64_t count, const struct ipc_reader *reader)
 {
-	int error = reader->head(reader->context, &(struct ipc_log) { 1, delivered, 7 });
+	int error = reader->head(reader->context, &(struct ipc_log) { oldest, delivered, 7 });
 
-	for (from = from ?: 1; !error && from <= delivered + VALUE_EVERY; from++) {
+	if (!error && from && from < oldest)
+		return -ESTALE;
+	for (from = from ?: oldest; !error && from <= delivered + VALUE_EVERY; from++) {
 		struct ipc_entry entry = {
 			.slot = from,
 			.type = from % VALUE_EVERY ? PAXOS_ENTRY_NOOP : PAXOS_ENTRY_VALUE,
@@ -224,6 +227,9 @@ static void test_tail(void)
 	tap_ok(tail_is(3, "300 600 900 ") && tail_is(4, "300 600 900 "), "it stops at the start");
 	tap_ok(follows((struct learn) { .seeks_tail = true, .follow = true, .count = VALUE_EVERY },
 		       NULL, "1200 ", 0), "--tail 0 prints only new values");
+	oldest = 500;
+	tap_ok(tail_is(2, "600 900 ") && tail_is(3, "600 900 "), "it stops at the trim point");
+	oldest = 1;
 	delivered = 3000000;
 	slots_read = 0;
 	tap_ok(tail_is(2, "2999700 3000000 ") && slots_read < 5 * VALUE_EVERY,
