@@ -117,6 +117,7 @@ locked_make = flock . $(MAKE)
 test:
 	+$(locked_make) sim unit-locks layers
 	./sim --seeds 1..100
+	./sim --seeds 1..40 --with streams
 	./unit-locks
 
 check: test
@@ -130,7 +131,6 @@ variants:
 	./steady
 	./sim-san --seeds 1541..1555
 	./sim --seeds 1..36 --with pairs
-	./sim --seeds 1..40 --with streams
 	./sim --seeds 1..12 --with overload
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter

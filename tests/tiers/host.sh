@@ -11,8 +11,8 @@ add_tier test,check core 60 "Each safety rule, the codecs and replay, with sanit
 	journal on a RAM disk, with power cuts."
 add_tier test,ci released-cores 25 "Released cores deliver a log like the current one, and interface
 	numbers are unchanged."
-add_tier test,check seeds 25 "100 simulator seeds and the lock machine's unit tests pass, and the core's
-	directories depend one way."
+add_tier test,check seeds 25 "100 simulator seeds, 40 with ordered streams and the lock machine's unit
+	tests pass, and the core's directories depend one way."
 add_tier test,ci static 12 "The files generated from the YNL specification are up to date.
 	Citations lead somewhere, reason codes and tiers are documented, and netlink errors fit
 	their 79 bytes. The selftest contexts calls every exported function. Every mutant applies."
