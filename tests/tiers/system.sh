@@ -4,6 +4,8 @@
 # Tiers of the acceptance and system tests.
 
 add_tier check powercuts 90 "No acknowledged value is lost in two power cuts."
+add_tier ci powercuts-default 60 "A group that was created without options, on files, survives a
+	power cut of all hosts."
 add_tier ci interfaces 170 "Exit status, errors and JSON of every paxosctl command."
 add_tier ci docs 115 "The commands in the guides work."
 add_tier ci installed 65 "The installed examples and the Python binding work on the sandbox."
@@ -14,9 +16,8 @@ add_tier lab upgrades 1000 "Rolling upgrades from 0.2.0 and 0.5.0 under load, ro
 	finalization. A group mixed with 0.3.0, 0.4.0 or 0.6.0 works under loss."
 add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
 	is rolled back; with LONG=1, all."
-add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on ext4 and XFS, and
-	of a group that was created without options. Size: 9, 2, 2 and 1; with LONG=1, 200, 20, 20
-	and 1. An ordered stream of 100,000 lines survives a cut too."
+add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on ext4 and XFS.
+	Size: 9, 2 and 2; with LONG=1, 200, 20 and 20. An ordered stream of 100,000 lines survives a cut too."
 add_tier lab powercuts-mutants 200 "The power cuts expose a module that omits REQ_FUA, and one
 	that omits the flush or the FUA of a file."
 add_tier lab operator 400 "Seeded sequences of procedures and mistakes, under load. Further seeds
@@ -58,12 +59,12 @@ tier_installed() { with_module stock tests/acceptance/installed/run; }
 tier_interfaces() { with_module stock tests/acceptance/interfaces/run; }
 tier_speed() { with_module stock tests/bench/run quick; }
 tier_powercuts() { with_module stock tests/system/powercuts 2; }
+tier_powercuts-default() { with_module stock tests/system/powercuts 1 --all --create; }
 
 tier_powercuts-long() {
 	with_module stock tests/system/powercuts "$(sized 9 200)" &&
 		with_module stock tests/system/powercuts "$(sized 2 20)" --file ext4 &&
 		with_module stock tests/system/powercuts "$(sized 2 20)" --file xfs &&
-		with_module stock tests/system/powercuts 1 --all --create &&
 		with_module stock tests/system/stream 100000
 }
 
