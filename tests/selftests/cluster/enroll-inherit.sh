@@ -210,6 +210,17 @@ ok "a dead host is removed by a name that no longer resolves" dead_name
 rm /etc/hosts
 [ ! -e /tmp/hosts.saved ] || mv /tmp/hosts.saved /etc/hosts
 
+short_list() {
+	wipe 2 && wipe 3 && wipe 1 && create 1 && cp -p "$(key_of 1)" /tmp/enroll.key && rebuild 3 &&
+		on 3 create "$(conf 3)" 10.1.0.1 10.1.0.3 --device "$(disk_of 3)" &&
+		comes_true 5 refuses 0 "repeat paxosctl create with the right one" on 3 status kv &&
+		lacks 'member move|correct the peer' eval 'on 1 status kv; on 3 status kv' &&
+		create 3 && rebuild 2 && create 2 && settled 3 1 2 3
+}
+
+begin "different lists of hosts"
+ok "status names the list as the cause, and a repeated create corrects it" short_list
+
 # As after insmod: systemd runs, but there is neither a unit nor /etc/paxos.
 not_installed() {
 	local solo=(paxosctl create solo 127.0.0.1:7411 --device "$(disk_of 1)")

@@ -145,8 +145,8 @@ static int apply_paths(struct host *host)
 	host->other_device = host->device && conf->add.device &&
 			     !device_same(host->device, conf->add.device);
 	if (host->other_device && has_moved(host)) {
-		warning("--device is ignored, because the node runs on %s; paxosctl resize moves a journal",
-			conf->add.device);
+		warning("--device is ignored, because the node runs on %s; to move the journal, run paxosctl resize %s %s",
+			conf->add.device, conf->path, host->device);
 		host->other_device = false;
 		host->device = NULL;
 	}

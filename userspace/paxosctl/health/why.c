@@ -440,6 +440,12 @@ static bool may_be_predecessor(const struct ipc_status *status, uint16_t node)
 	return node < status->node;
 }
 
+/* Only create derives its cluster UUID from the key, and marks it as version 8. */
+static bool is_from_create(const struct ipc_status *status)
+{
+	return status->cluster[6] >> 4 == 8 && restart_has_file(status);
+}
+
 static void say_strays(json_t *list, const struct ipc_status *status)
 {
 	for (unsigned int kind = 1; kind <= IPC_STRAY_KINDS; kind++) {
@@ -448,7 +454,12 @@ static void say_strays(json_t *list, const struct ipc_status *status)
 
 		if (!stray->count || stray->ago_ms > WHY_RECENT_MS)
 			continue;
-		if (kind == PAXOS_STRAY_CLUSTER)
+		/* create numbers the hosts by their place in its list. */
+		if ((kind == PAXOS_STRAY_NODE || kind == PAXOS_STRAY_MOVED) &&
+		    status->state == PAXOS_STATE_UNCONFIRMED && is_from_create(status))
+			say(list, "%s numbers the hosts differently: check that each host's file has the same [peer] sections, and that their names resolve alike; where the list of hosts was wrong, repeat paxosctl create with the right one",
+			    address_print(&stray->address, address));
+		else if (kind == PAXOS_STRAY_CLUSTER)
 			say_foreign(list, status, stray);
 		else if (kind == PAXOS_STRAY_NODE && !may_be_predecessor(status, stray->node))
 			say(list, "%s mistakes this node (%u) for node %u: correct the peer address on that host",
@@ -497,15 +508,9 @@ static void say_join_blank(json_t *list, const struct ipc_status *status)
 	char address[ADDRESS_TEXT_MAX];
 	const char *host = join_host(status, address);
 
-	say_stop(list, status, "to join a group that already exists");
+	say_stop(list, status, "to join a group that already exists instead");
 	say(list, "then " ERASE " and join: paxosctl %s %s %s", host ? "join" : "init",
 	    FILE_ARGUMENT(status), host ?: "--join");
-}
-
-/* Only create derives its cluster UUID from the key, and marks it as version 8. */
-static bool is_from_create(const struct ipc_status *status)
-{
-	return status->cluster[6] >> 4 == 8 && restart_has_file(status);
 }
 
 /* Advice for a node that the group has not admitted.  Returns false for other reasons. */

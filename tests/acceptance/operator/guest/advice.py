@@ -270,7 +270,7 @@ PASSIVE = re.compile("|".join((
     r"(then )?update the configuration file for node NEW",
     r"then, on a member: paxosctl member (add kv|replace kv \d+) NEW",
     r"\S+ is a stale copy: start from the current disk",
-    r"\S+ (claims to be node|runs node \d+ from a stale|mistakes this node)",
+    r"\S+ (claims to be node|runs node \d+ from a stale|mistakes this node|numbers the hosts)",
     r"\S+(, the address of node \d+,)? belongs to another cluster",
     r"only if this node is the only voter, or no majority of the voters can ever vote again",
 )))
