@@ -35,6 +35,14 @@ def tool(*command, **keywords):
     return done.stdout.strip()
 
 
+def release_names():
+    return tool("bash", "-c", ". ./cache.sh && release_names", cwd=HERE).split()
+
+
+def previous_release():
+    return tool("bash", "-c", ". ./cache.sh && previous_release", cwd=HERE)
+
+
 def until(what, function, timeout_s=120, pause_s=0.5):
     """Call the function until its result is true, and return that result."""
     deadline = time.monotonic() + timeout_s
