@@ -32,8 +32,8 @@ add_tier lab explore-long 300 "The exhaustive search with larger budgets, and th
 add_tier lab simulator-long 300 "More seeds of the simulator, and more bit flips."
 add_tier lab salvage 200 "Salvage after a zeroed block on each of three disks, and its mutants.
 	Size: 60 combinations; with LONG=1, 300."
-add_tier ci released-options 30 "Command lines and configuration files parse as in 0.5.0; with
-	LONG=1, also as in 0.3.0 and 0.4.0."
+add_tier ci released-options 30 "Command lines and configuration files parse as in the previous
+	release; with LONG=1, as in each release since 0.3.0."
 
 background_tiers+=(core simulator explore seeds style released-options mutants disk-mutants
 	simulator-long explore-long salvage)
@@ -72,7 +72,7 @@ tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)"; }
 tier_explore() { make -s -C tests/explore check; }
 tier_simulator() { make -s -C tests/sim variants; }
 # shellcheck disable=SC2046 # no word with LONG=1
-tier_released-options() { userspace/tests/released-options $(sized 0.5.0 ""); }
+tier_released-options() { userspace/tests/released-options $(sized "$(previous_release)" ""); }
 tier_style() { tests/static/style; }
 tier_explore-long() { make -s -C tests/explore lab; }
 tier_simulator-long() { make -s -C tests/sim lab; }

@@ -8,7 +8,7 @@ add_tier test,ci library-model 45 "libpaxos on a model of the kernel: its limits
 add_tier test,check library-backend 3 "The installed test backend, as an ordinary user: the guide's
 	example tests, and the conformance suite."
 add_tier test,check library-database 4 "The SQLite example on the test backend: common schemas,
-	refused SQL, imports, damage, and upgrades from 0.3.0 and 0.4.0."
+	refused SQL, imports, damage, and upgrades from 0.3.0, 0.4.0 and the previous release."
 add_tier check library 100 "A key-value server on libpaxos stays linearizable through kills, a
 	partition, a replaced host and a salvage. The kernel passes the test backend's conformance
 	suite."
@@ -22,7 +22,7 @@ add_tier lab library-mutants 200 "More seeds on the library's model, and the mut
 add_tier lab library-powercuts 500 "The key-value and SQLite examples survive power cuts. Size: 1
 	cut each; with LONG=1, 10."
 add_tier lab library-upgrade 220 "Programs and directories of 0.2.0, a rolling upgrade from 0.1.0,
-	verified starts beside 0.4.0, and 80 submitters."
+	verified starts beside 0.4.0 and the previous release, and 80 submitters."
 add_tier lab library-saturation 40 "A load that saturates the CPU makes no host unable to serve."
 add_tier lab library-enroll 60 "create, join and a restore with a group of libpaxos programs."
 add_tier none library-sqlite-scale 250 "Restarts and snapshot pauses of the SQLite example with 50
@@ -77,11 +77,18 @@ tier_library-powercuts() {
 		return $status
 }
 
+verified_starts_beside() { # release
+	local tools
+	echo "# release $1"
+	tools=$(tests/lab/released "$1" tools) &&
+		make -s -C tests/library/guest build/kv-released RELEASED="$tools" &&
+		library_tests full 900 mixed
+}
+
 tier_library-upgrade() {
 	local status=0
 	with_module stock tests/acceptance/installed/run --long || status=1
-	make -s -C tests/library/guest build/kv-released \
-		RELEASED="$(tests/lab/released 0.4.0 tools)" &&
-		library_tests full 900 mixed || status=1
+	verified_starts_beside 0.4.0 || status=1
+	verified_starts_beside "$(previous_release)" || status=1
 	with_module stock tests/system/upgrade/library && return $status
 }

@@ -11,8 +11,8 @@ add_tier packages locks-units 950 "Debian's units of HAProxy, nginx, Apache and 
 	restart of systemd-networkd."
 add_tier packages locks-recipes 790 "The recipes of the locks guide work under systemd, and su
 	and sudo are fenced."
-add_tier lab locks-upgrade 440 "Locks work during and after upgrades from versions 0.1.0 to 0.4.0.
-	Size: 2 moves; with LONG=1, 10."
+add_tier lab locks-upgrade 440 "Locks work during and after upgrades from versions 0.1.0 to 0.4.0,
+	and from the previous release. Size: 2 moves; with LONG=1, 10."
 add_tier lab locks-mutants 340 "The lock tests catch deliberate bugs in the module."
 add_tier lab locks-takeovers 310 "Holders never overlap on three guests, also after a suspend.
 	--reset reboots a host. Size: 11 take-overs; with LONG=1, 174."
@@ -81,8 +81,8 @@ tier_locks-upgrade() {
 		next=$(modules stock tests/locks/mutants/next-version.mutant) || return
 	in_guest stock full 1800 locks-journal --virtual-time --file "$old/paxos.ko:/released/" \
 		--file "$old/paxos_lock.ko:/released/" || status=1
-	for release in 0.2.0 0.3.0 0.4.0; do
-		with_module stock tests/locks/system/rolling $release || status=1
+	for release in 0.2.0 0.3.0 0.4.0 "$(previous_release)"; do
+		with_module stock tests/locks/system/rolling "$release" || status=1
 	done
 	with_module stock tests/locks/system/moves --rounds "$(sized 2 10)" || status=1
 	with_module stock tests/locks/system/upgrade --next-module "$next" && return $status

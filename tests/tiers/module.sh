@@ -45,8 +45,8 @@ add_tier none steady 150 "Under a constant load that every node can sustain, no 
 	leader stays. Size: 3 seconds of virtual time; with LONG=1, 60."
 add_tier lab reused 100 "A disk that another program took over is not written, and udev identifies
 	journals."
-add_tier ci symbol-versions 15 "The symbols of 0.6.0 keep their versions, and a module that was
-	built for that release runs; with LONG=1, also those of 0.3.0 and 0.4.0."
+add_tier ci symbol-versions 15 "The symbols of the previous release keep their versions, and a module
+	that was built for it runs; with LONG=1, those of each release since 0.3.0."
 add_tier lab fragmented 60 "Groups work in fragmented memory, and long values take about their own
 	size."
 add_tier ci inherit 40 "A wiped host returns with its settings, and a mistaken join is refused or
@@ -214,7 +214,7 @@ keeps_symbols_of() { # release
 # Each release has kept the symbols of its predecessor, so the newest one covers them all.
 tier_symbol-versions() {
 	local release
-	for release in $(sized "" "0.3.0 0.4.0 0.5.0") 0.6.0; do
+	for release in $(sized "$(previous_release)" "$(releases_since 0.3.0)"); do
 		keeps_symbols_of "$release" || return
 	done
 }
@@ -239,5 +239,6 @@ tier_upkeep() {
 	in_guest stock lab 1800 upkeep --virtual-time --memory 1536 || return
 	skip_without history "procedures beside released hosts" && return
 	with_module stock tests/system/upgrade/procedures 0.3.0 &&
-		with_module stock tests/system/upgrade/procedures 0.4.0
+		with_module stock tests/system/upgrade/procedures 0.4.0 &&
+		with_module stock tests/system/upgrade/procedures "$(previous_release)"
 }

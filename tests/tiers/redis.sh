@@ -15,7 +15,7 @@ add_tier lab redis-containment 400 "On three Redis servers, and on two with a ti
 	requests, restricted users, wrong clocks, repairs, and the switch to the newest Redis and
 	Valkey, which is skipped without micromamba."
 add_tier lab redis-transfer 340 "Redis hosts fail over, catch up on a saturated link, rejoin with
-	TLS, and work with releases 0.1.0 and 0.4.0."
+	TLS, and work with 0.1.0, 0.4.0 and the previous release."
 add_tier packages redis-servers 200 "The fake log's tests and generated commands on each
 	supported Redis and Valkey, and upgrades since 0.2.0. The newest servers are skipped
 	without micromamba. Size: 2,000 commands; with LONG=1, 10,000."
@@ -83,15 +83,19 @@ tier_redis-clients() {
 }
 
 tier_redis-transfer() {
-	local conf tools module previous key=userspace/redis/build/tls.pem
+	local conf tools module release built rules upgrades=() key=userspace/redis/build/tls.pem
 	conf=$(tests/redis/lib/server.sh conf) && tools=$(tests/lab/released 0.1.0 tools) &&
 		module=$(tests/lab/released 0.1.0 module) &&
-		previous=$(tests/lab/released 0.4.0 tools) &&
 		openssl req -x509 -newkey ed25519 -nodes -subj /CN=test -keyout $key -out $key \
 			2>/dev/null && chmod a+r $key || return
+	for release in 0.4.0 "$(previous_release)"; do
+		built=$(tests/lab/released "$release" tools) &&
+			rules=$(tests/lab/released "$release" redis-rules) || return
+		upgrades+=(--file "$built/redis/paxos.so:/upgrades/$release/$rules.so")
+	done
 	redis_selftests "$(sized full long)" 7200 \
 		"redis-failover redis-lag redis-released redis-upgrade redis-transfer" \
-		--virtual-time --file "$previous/redis/paxos.so:/previous/" \
+		--virtual-time "${upgrades[@]}" \
 		--file $key:/ --file "$conf/redis.conf:/" --file userspace/redis/paxos.conf:/ \
 		--file "$tools/redis/paxos.so:/released/" --file "$module/paxos.ko:/released/"
 }
@@ -149,7 +153,7 @@ tier_redis-million() {
 }
 
 tier_redis-servers() {
-	local server early late newer status=0
+	local server early late newer release rules upgrades=() status=0
 	if early=$(redis_program redis-7.2.4) && late=$(redis_program redis-7.2.11); then
 		tests/redis/run "patches $early $late" || status=1
 	else
@@ -158,8 +162,12 @@ tier_redis-servers() {
 	for server in redis-trixie valkey-trixie redis-newest valkey-newest; do
 		redis_tests_of $server || status=1
 	done
+	for release in $(releases_since 0.3.0); do
+		rules=$(tests/lab/released "$release" redis-rules) || return
+		upgrades+=("upgrade $release $rules")
+	done
 	newer=$(redis_program redis-trixie) &&
-		NEWER_SERVER=$newer tests/redis/run transfers upgrade "upgrade "{"0.3.0 3","0.4.0 4"} \
+		NEWER_SERVER=$newer tests/redis/run transfers upgrade "${upgrades[@]}" \
 			"verdicts --locale" "differential "{2,3}" $(sized 2000 5000)" && return $status
 }
 

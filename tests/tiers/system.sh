@@ -12,8 +12,9 @@ add_tier ci installed 65 "The installed examples and the Python binding work on 
 add_tier ci speed 40 "A commit costs no more than the baseline allows."
 add_tier ci outcomes 30 "Claims of health and safety are true under two seeded faults, with a state
 	machine under load and with an idle libpaxos program."
-add_tier lab upgrades 1000 "Rolling upgrades from 0.2.0 and 0.5.0 under load, rollback and
-	finalization. A group mixed with 0.3.0, 0.4.0 or 0.6.0 works under loss."
+add_tier lab upgrades 1000 "Rolling upgrades under load, rollback and finalization. A group mixed
+	with any release since 0.2.0 works under loss. A state machine is upgraded from 0.4.0 and from
+	the previous release."
 add_tier lab upgrades-old 550 "The steps of the tier upgrades, from both releases of 0.1.0. One host
 	is rolled back; with LONG=1, all."
 add_tier lab powercuts-long 600 "Power cuts of nodes on disks, and on files on ext4 and XFS.
@@ -44,8 +45,8 @@ add_tier none procedure-cuts 630 "The commands of the tier procedures finish the
 add_tier packages debian 900 "The packages build on Debian 12. They install, build through DKMS,
 	run and purge cleanly on Debian 12 and 13."
 add_tier packages updates 3000 "Under load, three hosts are upgraded from the Debian packages of
-	0.5.0, rolled back, upgraded again and finalized. A library update follows,
-	and a kernel update with DKMS and a reboot."
+	the previous release, rolled back and upgraded again. A new log format is finalized. A library
+	update follows, and a kernel update with DKMS and a reboot."
 add_tier packages rpm 150 "rpmbuild and rpmlint accept the spec, and the RPMs install, are replaced
 	and are removed."
 add_tier packages newcomer 2300 "In a fresh Debian 13, make demo and make check pass in a clone. They
@@ -116,8 +117,12 @@ tier_powercuts-mutants() {
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
 tier_upgrades() {
-	upgrade_from 0.2.0 && upgrade_from 0.3.0 && upgrade_from 0.4.0 && upgrade_from 0.5.0 &&
-		upgrade_from 0.6.0 && with_module stock tests/system/upgrade/machine
+	local release
+	for release in $(releases_since 0.2.0); do
+		upgrade_from "$release" || return
+	done
+	with_module stock tests/system/upgrade/machine 0.4.0 &&
+		with_module stock tests/system/upgrade/machine "$(previous_release)"
 }
 
 tier_upgrades-old() {

@@ -52,11 +52,15 @@ def released():
 
 
 @functools.cache
+def load_with_rules(release):
+    rules = load(release, "deterministic_sql")
+    with unittest.mock.patch.dict(sys.modules, deterministic_sql=rules):
+        return load(release, "database")
+
+
 def released_4():
     """The example of release 0.4.0."""
-    rules = load("RELEASED_4", "deterministic_sql")
-    with unittest.mock.patch.dict(sys.modules, deterministic_sql=rules):
-        return load("RELEASED_4", "database")
+    return load_with_rules("RELEASED_4")
 
 
 def transaction(*statements, **options):
@@ -986,6 +990,28 @@ async def hosts_upgrade_one_at_a_time():
             equal(await write, [[2]])
             await hosts.start(3, released())
             await hosts.write(orphan, node=3)
+
+
+@case
+async def the_previous_release_and_this_one_share_logs_and_snapshots():
+    previous = load_with_rules("PREVIOUS")
+    for script in schemas.ALL.values():
+        async with running(previous, previous) as hosts:
+            await hosts.write("CREATE TABLE marks AS SELECT random()")
+            await hosts.restart(2)
+            await hosts.write("INSERT INTO marks VALUES (random()), (datetime()), ('é\U0001fa77')")
+            for number, (mark, statements) in enumerate(schemas.transactions(script)):
+                request = transaction(*statements, client=number, foreign_keys=int(mark != "~"))
+                await hosts.ask(1 + number % 2, **request)
+    for old, new in (previous, database), (database, previous):
+        async with running(old) as hosts:
+            await hosts.write("CREATE TABLE t AS SELECT random() AS n")
+            await hosts.ask(1, snapshot=True)
+            hosts.group.trim()
+            await hosts.start(2, new)
+            await hosts.restart(1, new)
+            equal(await hosts.write("INSERT INTO t VALUES (random())", "SELECT count(*) FROM t",
+                                    node=2), [[2]])
 
 
 @case

@@ -24,7 +24,9 @@ build/kv-faulty: $(root)/userspace/examples/kv.c faulty.c $(library)
 build/kv-stored: $(root)/userspace/examples/kv.c stored.c $(library)
 	$(link) -Wl,--wrap=paxos_open
 
-# RELEASED is the built userspace directory of a release.
+# RELEASED is the built userspace directory of a release.  The file's age cannot show which
+# release it has, so it is always linked again.
+.PHONY: build/kv-released
 build/kv-released: $(root)/userspace/examples/kv.c stored.c $(RELEASED)/lib/libpaxos.a
 	$(link) -Wl,--wrap=paxos_open
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Verified starts in a group with libpaxos of 0.4.0 and of this version.  A digest takes 6 s.
+# Verified starts in a group with libpaxos of a release and of this version.  A digest takes 6 s.
 . /library/servers.sh
 
 export VERIFY_S=6
@@ -45,7 +45,7 @@ damaged_old_host_stops() {
 }
 
 begin_group "mixed versions"
-check "three hosts of 0.4.0 serve" bootstrap
+check "three hosts of the release serve" bootstrap
 check "an upgraded host opens its directory, and old hosts verify it" verified_start 1 $new 2
 check "a second host is upgraded" verified_start 2 $new 1
 check "upgraded hosts verify an old one" old_host_restarts
