@@ -133,17 +133,25 @@ on_a_thin_link() { # command
 	return $status
 }
 
+# Each end notices the other's return by itself.
+in_contact() { # node peer...
+	local peer
+	for peer in "${@:2}"; do
+		comes_true 10 ch "$1" send other "$peer" 1 1 && comes_true 10 ch "$peer" send other "$1" 1 1 || return
+	done
+}
+
 needs_a_snapshot() {
 	is_well 3 && cut_off 3 && values 1 1500 && comes_true 20 px 1 trim kv "$(chosen 1)" &&
 		comes_true 20 px 2 trim kv "$(chosen 2)" && sleep 3 && plug_in 3 &&
-		is_state 3 snapshot-needed 'snapshot needed' && comes_true 10 ch 3 send other 2 1 1 &&
+		is_state 3 snapshot-needed 'snapshot needed' && in_contact 3 1 2 &&
 		exchange 3 1 && exchange 2 3
 }
 
 blank_node() {
 	join_node 4 4 1 2 3 &&
 		refuses 1 ENXIO ch 1 send test 4 1 1 && px 1 -t 30 member add kv 4 "$(address 4)" &&
-		is_state 4 snapshot-needed 'snapshot needed' && comes_true 10 ch 4 send other 2 1 1 &&
+		is_state 4 snapshot-needed 'snapshot needed' && in_contact 4 1 2 &&
 		exchange 4 1 && exchange 2 4
 }
 
