@@ -936,7 +936,15 @@ static void test_tolerance(void)
 	status->never_lead = true;
 	asks("status kv --strict", "", 0, "is healthy");
 	status->mode = PAXOS_MODE_BASIC;
+	status->peer[0].never_lead = true;
 	asks("status kv --strict", "", EXIT_UNHEALTHY, "is degraded");
+	/* A sole voter in mode basic has the tolerance 0, whatever its setting. */
+	status->voters = 1;
+	status->peers = 0;
+	status->quorum.tolerance = -1;
+	asks("status kv --strict", "", EXIT_UNHEALTHY, "is degraded");
+	status->reason_code = PAXOS_REASON_DISK_HUNG;
+	status_omits("other voters", "a sole voter with a hung disk mentions no others");
 
 	status = healthy_group();
 	status->quorum.tolerance = 0;
@@ -952,6 +960,8 @@ static void test_tolerance(void)
 	status->peer[1].health = PAXOS_HEALTH_UNREACHABLE;
 	asks("status kv", "", 0, "cannot tell whether the other voters work");
 	status_omits("do: node 2", "a node with a hung disk does not blame its peers");
+	strcpy(status->reason, "the disk hangs");
+	asks("status kv --check", "", EXIT_UNHEALTHY, "is not healthy: the disk hangs\n");
 }
 
 static void test_paths(void)

@@ -114,7 +114,8 @@ one_file_is_forgotten() {
 	found 3 && stop_node 3 && move_to 3 33 && sed -i s/10.1.0.3:/10.1.0.33:/ "$(conf 1)" "$(conf 3)" &&
 		px 3 up "$(conf 3)" && px 1 up --reload "$(conf 1)" && px 2 peer add kv 3 10.1.0.33:7400 &&
 		agrees address "1 2 3" "1 2 3" "1 3" &&
-		refuses 4 "answers at 10.1.0.33:7400: put that address" passes 2
+		refuses 4 "answers at 10.1.0.33:7400: put that address" passes 2 &&
+		lacks 'for advice' eval '! passes 2'
 }
 
 no_file_is_changed() {
