@@ -235,21 +235,22 @@ slowly() {
 	return $status
 }
 
-# Together, the streams take three times their timeout.
+# Together, the streams take three times their timeout.  A single line needs up to 5 seconds.
 thin_link() {
 	local i pids=()
-	wide_input thin 20 && netem 3 delay 5ms rate 2mbit || return
+	wide_input thin 32 && netem 3 delay 5ms rate 2mbit || return
 	for i in 1 2 3; do
-		spawn 1 -t 5 propose kv --lines </tmp/input >/dev/null
+		spawn 1 -t 8 propose kv --lines </tmp/input >/dev/null
 		pids+=($!)
 	done
 	for i in "${pids[@]}"; do wait "$i" || return; done
 }
 
-# The stream has its full window when the link changes.
+# The stream has its full window when the link changes.  At 2 Mbit/s, nothing is then chosen for
+# almost 3 seconds, and the whole input needs 20.
 link_changes() { # netem's arguments...
 	wide_input change 80 && netem 3 delay 5ms rate 100mbit || return
-	spawn 1 -t 3 -b propose kv --lines </tmp/input >/tmp/slots
+	spawn 1 -t 6 -b propose kv --lines </tmp/input >/tmp/slots
 	until (($(wc -l </tmp/slots) > 4)); do usleep 10000; done
 	netem 3 "$@" && (($(wc -l </tmp/slots) < 50)) && wait $!
 }
@@ -257,7 +258,7 @@ link_changes() { # netem's arguments...
 # The extended timeouts do not delay the failure.
 link_fails() {
 	local began=$SECONDS
-	refuses 3 "timed out after 3.0 s" link_changes loss 100% && ((SECONDS - began < 7))
+	refuses 3 "timed out after 6.0 s" link_changes loss 100% && ((SECONDS - began < 10))
 }
 
 # The load is twice what the node may have in flight, so a further value waits in its queue.
