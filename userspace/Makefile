@@ -85,10 +85,12 @@ build:
 
 # Unit tests link against archives.  A function that a test defines replaces the real one.
 link_test = $(CC) $(CFLAGS) $(LDFLAGS) -Wl,--allow-multiple-definition -o $@ \
-	-Wl,--start-group $^ -Wl,--end-group $(LDLIBS)
+	$(filter-out %.a,$^) -Wl,--start-group $(filter %.a,$^) -Wl,--end-group $(LDLIBS)
 
 tests/test_%: tests/test_%.o build/tool.a $(library)
 	$(link_test)
+
+$(addprefix tests/test_,application bench commands learn top up watch): tests/fake_ipc.o
 
 # Code that parses untrusted input is tested with sanitizers.
 -include ../tests/kunit/user/sanitize.mk
@@ -139,11 +141,11 @@ tests/test_salvage: $(salvage_test)
 build/salvage-mutant: build/salvage-mutant.c $(salvage_test)
 	$(link_test) $(SANITIZE) $(CPPFLAGS) -Ipaxosctl/recover -w
 
-build/application-mutant: build/application-mutant.c tests/test_application.o build/tool.a \
-	$(library)
+build/application-mutant: build/application-mutant.c tests/test_application.o tests/fake_ipc.o \
+	build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/health -w
 
-build/log-mutant: build/log-mutant.c tests/test_learn.o build/tool.a $(library)
+build/log-mutant: build/log-mutant.c tests/test_learn.o tests/fake_ipc.o build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/log -w
 
 check check-units: selected += $(tests)

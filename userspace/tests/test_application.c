@@ -43,12 +43,6 @@ int nanosleep(const struct timespec *pause, struct timespec *left)
 	return usleep(pause->tv_nsec / 1000);
 }
 
-struct ipc *ipc_get(int *code)
-{
-	(void)code;
-	return (struct ipc *)&group;
-}
-
 int ipc_status(struct ipc *ipc, const char *name, struct ipc_status *status)
 {
 	(void)ipc;

@@ -77,22 +77,6 @@ struct ipc *ipc_get(int *code)
 	return sockets[0].open ? &sockets[0] : ipc_open(code, NULL);
 }
 
-int ipc_exit_status(int error)
-{
-	return error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED;
-}
-
-const char *ipc_error_text(struct ipc *ipc, int error)
-{
-	(void)ipc;
-	return strerror(-error);
-}
-
-int ipc_fail(struct ipc *ipc, int error)
-{
-	return fail(ipc_exit_status(error), "%s", ipc_error_text(ipc, error));
-}
-
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 {
 	(void)ipc;
@@ -145,13 +129,6 @@ int ipc_propose_begin(struct ipc *ipc, const char *group, size_t bytes)
 	ipc->adding = 0;
 	ipc->refused = 0;
 	return 0;
-}
-
-bool ipc_propose_full(struct ipc *ipc, size_t length)
-{
-	(void)ipc;
-	(void)length;
-	return false;
 }
 
 void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)

@@ -43,41 +43,6 @@ static int asked(const char *format, ...)
 	return kernel.refuse;
 }
 
-struct ipc *ipc_get(int *code)
-{
-	static char there;
-
-	(void)code;
-	return (struct ipc *)&there;
-}
-
-void ipc_close(void)
-{
-}
-
-const char *ipc_error_text(struct ipc *ipc, int error)
-{
-	(void)ipc;
-	return strerror(-error);
-}
-
-int ipc_exit_status(int error)
-{
-	switch (error) {
-	case -ENOENT:
-	case -ESTALE:
-		return EXIT_MISSING;
-	case -ETIMEDOUT:
-		return EXIT_UNKNOWN;
-	}
-	return EXIT_REFUSED;
-}
-
-int ipc_fail(struct ipc *ipc, int error)
-{
-	return fail(ipc_exit_status(error), "%s", ipc_error_text(ipc, error));
-}
-
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 {
 	(void)ipc;
@@ -222,13 +187,6 @@ int ipc_propose_begin(struct ipc *ipc, const char *group, size_t bytes)
 	(void)group;
 	(void)bytes;
 	return 0;
-}
-
-bool ipc_propose_full(struct ipc *ipc, size_t length)
-{
-	(void)ipc;
-	(void)length;
-	return false;
 }
 
 void ipc_propose_stream(struct ipc *ipc, uint64_t stream)

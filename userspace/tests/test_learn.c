@@ -35,23 +35,6 @@ static uint64_t delivered = 1;
 static uint64_t oldest = 1;	/* slot of a log that is not scripted */
 static uint64_t slots_read;	/* from a log that is not scripted */
 
-struct ipc *ipc_get(int *code)
-{
-	(void)code;
-	return NULL;
-}
-
-int ipc_fail(struct ipc *ipc, int error)
-{
-	(void)ipc;
-	return ipc_exit_status(error);
-}
-
-int ipc_exit_status(int error)
-{
-	return error == -ESTALE || error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED;
-}
-
 int ipc_learned_join(struct ipc *ipc, const char *group)
 {
 	(void)ipc;

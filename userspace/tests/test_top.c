@@ -51,27 +51,10 @@ struct ipc *ipc_open(int *code, char problem[IPC_PROBLEM_MAX])
 	return (struct ipc *)&there;
 }
 
-void ipc_free(struct ipc *ipc)
-{
-	(void)ipc;
-}
-
-int ipc_exit_status(int error)
-{
-	if (error == -ENOPKG)
-		return EXIT_NO_MODULE;
-	return error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED;
-}
-
 const char *ipc_error_text(struct ipc *ipc, int error)
 {
 	(void)ipc;
 	return error == -ENOENT ? "no group kv here" : strerror(-error);
-}
-
-int ipc_fail(struct ipc *ipc, int error)
-{
-	return fail(ipc_exit_status(error), "%s", ipc_error_text(ipc, error));
 }
 
 static struct ipc_status status_of(const char *name)

@@ -57,29 +57,11 @@ static struct {
 	int refuse_attach, refuse_detach, refuse_del;	/* negative errnos */
 } kernel;
 
-struct ipc *ipc_get(int *code)
-{
-	static char there;
-
-	(void)code;
-	return (struct ipc *)&there;
-}
-
 const char *ipc_error_text(struct ipc *ipc, int error)
 {
 	(void)ipc;
 	return error == -EINVAL ? "not in the configuration" :
 	       error == -EKEYREJECTED ? "node 9 was removed" : strerror(-error);
-}
-
-int ipc_exit_status(int error)
-{
-	return error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED;
-}
-
-int ipc_fail(struct ipc *ipc, int error)
-{
-	return fail(ipc_exit_status(error), "%s", ipc_error_text(ipc, error));
 }
 
 int device_open(const char *path, int *fd, uint64_t *size)
@@ -247,12 +229,6 @@ int ipc_peer_list(struct ipc *ipc, const char *group, struct ipc_peer **list,
 	*count = kernel.peers;
 	*list = calloc(kernel.peers + 1, sizeof(**list));
 	memcpy(*list, kernel.peer, kernel.peers * sizeof(**list));
-	return 0;
-}
-
-int ipc_events_join(struct ipc *ipc)
-{
-	(void)ipc;
 	return 0;
 }
 

@@ -39,28 +39,9 @@ static unsigned int resets;
 static bool missing, status_gone, locks_detached, no_module;
 static int list_error;
 
-struct ipc *ipc_get(int *code)
-{
-	static char there;
-
-	(void)code;
-	return (struct ipc *)&there;
-}
-
 bool ipc_module_loaded(void)
 {
 	return !no_module;
-}
-
-int ipc_exit_status(int error)
-{
-	return error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED;
-}
-
-int ipc_fail(struct ipc *ipc, int error)
-{
-	(void)ipc;
-	return fail(ipc_exit_status(error), "%s", strerror(-error));
 }
 
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
@@ -102,12 +83,6 @@ void services_read(const char *group, struct lock_queue *queue)
 	queue->row[0].entry = (struct paxos_lock_entry) {
 		.name = "www~standby", .token = 1, .node = 2, .flags = PAXOS_LOCK_NOTE,
 	};
-}
-
-int ipc_events_join(struct ipc *ipc)
-{
-	(void)ipc;
-	return 0;
 }
 
 int ipc_events_read(struct ipc *ipc, const struct ipc_listener *listener, int timeout_ms)
