@@ -18,7 +18,7 @@ tool := ../../userspace/paxosctl/paxosctl
 of_tool = $(shell cd ../../userspace && printf 'print:\n\t@echo $$($1)\n' | \
 	$(MAKE) -s --no-print-directory -f Makefile -f - print)
 all: $(clients) misled wire liar starts $(redis) inject.so example bin/paxosctl bin/nsenter \
-	bin/witness bin/terminal bin/outage $(lock_clients)
+	bin/witness bin/terminal $(lock_clients)
 
 $(tool):
 	$(MAKE) -C ../../userspace
@@ -31,7 +31,7 @@ bin/paxosctl: $(tool) | bin
 bin/nsenter bin/terminal: bin/%: programs/%.c | bin
 	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
 
-bin/witness bin/outage: bin/%: locks/programs/%.c | bin
+bin/witness: bin/%: locks/programs/%.c | bin
 	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -pthread -static -s -o $@ $<
 
 $(lock_clients): bin/%: locks/programs/%.c locks/programs/lockdev.c locks/programs/lockdev.h \

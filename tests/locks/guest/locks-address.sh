@@ -118,6 +118,12 @@ moves_after() { # reason command...
 		served_by 2 && has_no_address 1 && grep -F "$1" a.log
 }
 
+moves_at_once() { # command...
+	local began
+	floats && began=$(now_ms) && "$@" && follows b a &&
+		holds "$(recorded b first) - $began <= 300" && served_by 2
+}
+
 arp_is_ignored() {
 	local status=0
 	floats && at 1 sysctl -qw net.ipv4.conf.eth1.arp_ignore=1 && follows b a && forget &&
@@ -208,6 +214,8 @@ address_scenario "a client that missed the move learns of it" announced_periodic
 address_scenario "a link event causes an announcement" announced_after_link_event
 address_scenario "the addresses leave a host without carrier" \
 	moves_after 'eth1 has no carrier' ip link set w1 down
+address_scenario "they do so within 0.3 s" moves_at_once ip link set w1 down
+address_scenario "they move as fast when the command is killed" moves_at_once signal KILL a
 address_scenario "they leave a host whose interface is down" \
 	moves_after 'giving up' at 1 ip link set eth1 down
 address_scenario "they leave a host that has lost its own address" \

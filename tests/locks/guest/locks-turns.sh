@@ -47,12 +47,22 @@ deaf_holder() { # leader
 	unblock 2 1 && unblock 3 1 && return $status
 }
 
-survives_elections() {
+survives_elections() { # seconds for which each leader is cut off
 	local leader
 	pair 1 || return
 	for leader in 3 2 3 2; do
-		lead $leader && cut_off $leader && sleep 2 && plug_in $leader && is_current $leader &&
+		lead $leader && cut_off $leader && sleep "$1" && plug_in $leader && is_current $leader &&
 			runs a || return
+	done
+}
+
+# Both hosts still reach node 3.
+survives_separation() {
+	local leader status=0
+	pair 1 || return
+	for leader in 1 2 3; do
+		lead $leader && block 1 2 && block 2 1 && stays_held 6 || status=1
+		unblock 1 2 && unblock 2 1 && holds "$status == 0" && is_current 1 && is_current 2 || return
 	done
 }
 
@@ -67,11 +77,13 @@ scenario "a lost holder is replaced within 4.3 s" takes_over_quickly 4300 3
 scenario "also if it was the leader" takes_over_quickly 4300 1
 scenario "a holder that receives nothing is replaced within 8 s" deaf_holder 3
 scenario "also if it was the leader" deaf_holder 1
+scenario "a holder survives failures of the leader with this profile" survives_elections 3
+scenario "it keeps the lock if only the link to the waiter fails" survives_separation
 
 timing="--heartbeat 20 --election 100" begin_locks "the fastest profile"
 lock_options="--lease 0.5 --margin 0.1"
 scenario "a lost holder is replaced within 1 s" takes_over_quickly 1000 3
 scenario "also if it was the leader" takes_over_quickly 1000 1
-scenario "a holder survives failures of the leader" survives_elections
+scenario "a holder survives failures of the leader" survives_elections 2
 lock_options=
 end_locks
