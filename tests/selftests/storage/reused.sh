@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # Disks that another program has taken over or that have changed names, and how udev shows a journal.
-# The guest needs the programs and the rule that tier_reused in tests/check provides.
+# The guest needs the programs and the rule that the part disk/reused provides.
 
 . ./hosts.sh
 
