@@ -13,11 +13,12 @@
 # make demo             run three virtual hosts through a leader failure and a lock take-over
 # make test             run the tests that need neither root nor virtual machines
 # make check            run the unit tests, the simulator and the real module; .ci/run runs more
-# make lab              run the long campaigns, which CI omits
-# make check-kernels    test debug, older and newer kernels, PREEMPT_RT, arm64 and other compilers
-# make check-packages   test the packages, the units and other Redis servers in Debian 12 and 13
-#     TIER=name         with the five targets above: run any tier; list and list-all describe them
-#     LONG=1            with the same targets: run the campaigns at their full sizes
+# make release          run all tests, which takes hours; it resumes after an interruption
+# make check-kernels    of those, only other kernels, architectures and compilers
+# make check-packages   only the packages and the units
+# make lab              only the other tests that CI omits
+#     TIER=name         with these six and bench: run a subject or subject/part; list-all shows them
+#     LONG=1            with the same targets: raise the counts of rounds and seeds
 # make kunit            run the unit tests in User-mode Linux, with Linux's kunit.py
 #     FILTER=glob       only these suites or cases, such as 'paxos_acceptor.*promise*'
 # make style            run checkpatch, sparse and the script linters
@@ -152,7 +153,7 @@ have-tests:
 style:
 	tests/static/style
 
-demo check lab check-kernels check-packages kunit bench profile: check-host
+demo check release lab check-kernels check-packages kunit bench profile: check-host
 
 check-host:
 	@tests/lab/check-host
@@ -160,7 +161,7 @@ check-host:
 demo:
 	tests/demo
 
-test check lab:
+test check release lab bench:
 	tests/check $@ $(TIER)
 
 check-kernels:
@@ -171,10 +172,6 @@ check-packages:
 
 kunit:
 	tests/kunit/run-in-uml $(if $(FILTER),'$(FILTER)')
-
-bench:
-	tests/lab/install.sh build lab bench
-	tests/bench/run $(if $(BASELINE),--baseline $(BASELINE))
 
 profile:
 	tests/lab/install.sh build lab
@@ -201,4 +198,4 @@ clean:
 
 .PHONY: all help headers modules tools install uninstall dkms-source dkms-install dkms-remove \
 	dist deb deb-source rpm list-sources netlink kunit check-host have-tests \
-	style demo test check lab check-kernels check-packages bench profile sim soak mutants fuzz clean
+	style demo test check release lab check-kernels check-packages bench profile sim soak mutants fuzz clean

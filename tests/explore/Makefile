@@ -40,10 +40,12 @@ check: explore
 
 lab: explore
 	./run budgets-long
-	$(if $(LONG),./run budgets-full)
 	../lab/run-mutants explore.mutants
+
+full: explore
+	./run budgets-full
 
 clean:
 	rm -rf build explore
 
-.PHONY: mutant check lab clean
+.PHONY: mutant check lab full clean

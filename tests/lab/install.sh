@@ -29,7 +29,7 @@ declare -A packages=(
 	# make check, in addition to the three above
 	[check]="ccache"
 
-	# CI and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
+	# CI and make release: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[ci]="git ccache linux-source flex bison bc lz4 libssl-dev
 		 sparse clang libclang-rt-dev llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
@@ -41,7 +41,7 @@ declare -A packages=(
 	# make bench: what it is compared with
 	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev libnats-dev openssl e2fsprogs xfsprogs"
 
-	# the tier redis-clients, which installs these itself
+	# the part redis/clients, which installs these itself
 	[apps]="python3-celery python3-rq ruby-sidekiq"
 	[node]="nodejs npm"
 
@@ -51,19 +51,19 @@ declare -A packages=(
 	# tests/redis/redis-py, which installs these itself
 	[pytest]="iproute2 mandoc python3-pytest python3-pytest-asyncio python3-pytest-timeout"
 
-	# the tier reused, which installs these itself
+	# the part disk/reused
 	[disks]="udev fdisk"
 
-	# the tier bench-hosts, likewise
+	# the part log/bench-hosts
 	[ssh]="openssh-client dropbear-bin"
 
-	# the tier playbook, which installs these itself
+	# the part packages/playbook
 	[ansible]="ansible-core openssh-client"
 
 	# make check-kernels: other compilers
 	[toolchains]="clang musl-tools"
 
-	# make check-kernels, and whatever takes a chroot
+	# make release: whatever takes a chroot
 	[kernels]="debootstrap"
 
 	# make check-kernels: cross-compiling for arm64, and its guests

@@ -228,7 +228,7 @@ source_version() {
 
 "$lab/check-host"
 
-# lab/coverage runs the usual tiers on the only kernel that has gcov.
+# lab/coverage runs the usual parts on the only kernel that has gcov.
 [[ -z ${PAXOS_LAB_COVERAGE-} || ! ${1-} =~ ^(stock|debug)$ ]] || set -- kcsan
 
 case "${1-}" in

@@ -121,7 +121,7 @@ class Guest:
         prefix, command = self._qemu()
         command += qemu
         with open(self.dir / "qemu.out", "wb") as output:
-            # Not a new session: the scheduler's autogroups would then ignore the tiers' priorities.
+            # Not a new session: the scheduler's autogroups would then ignore the parts' priorities.
             process = subprocess.Popen(prefix + command, stdin=subprocess.DEVNULL, stdout=output,
                                        stderr=output, **OWN_PROCESS_GROUP)
         self.lab.children.append(process)

@@ -1,92 +1,121 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Run test tiers and add up their results.  Tier NAME is a function tier_NAME that prints TAP.
+# Run the parts of tests/subjects, and add up their results.  A part is named SUBJECT/NAME.
 # The caller provides a directory for the logs in $results, and sets $verbose to show all output.
 
-declare -A tier_sets tier_home tier_seconds tier_descriptions tier_needs
-background_tiers=()
+declare -A part_size part_seconds part_flags part_description part_command
+all_parts=()
 
-# add_tier SET[,SET] NAME SECONDS DESCRIPTION: the rough duration is shown in the list, and
-# determines the order.  With the SET "none", the tier runs only if it is named.
-add_tier() {
-	local set
-	for set in ${1//,/ }; do
-		tier_sets[$set]+=" $2"
-	done
-	tier_home[$2]=${1%%,*} tier_seconds[$2]=$3
-	tier_descriptions[$2]=${4:?tier $2 has no description}
+# part SIZE NAME SECONDS FLAG[,FLAG]... DESCRIPTION COMMAND...: add a part to $subject.
+#
+# The command prints TAP.  SIZE is check, ci or release, or bench for a measurement.  The rough
+# duration determines the order.  The flags are "-" or these:
+#
+#	root, history	skip the part without root, or without the git history
+#	host		it needs neither root nor a guest, and make test runs it
+#	background	it only computes, so it can run at low priority while guests sleep
+#	docs		it reads or installs documents, so a change to them discards its recorded pass
+#	+SET		it also needs this set of packages of install.sh
+part() {
+	local name=$subject/$2 flag='(root|history|host|background|docs|\+[a-z0-9]+)'
+	[[ $# -ge 6 && $1 =~ ^(check|ci|release|bench)$ && $3 =~ ^[0-9]+$ &&
+		$4 =~ ^(-|$flag(,$flag)*)$ && -z ${part_size[$name]-} ]] ||
+		die "the row of $name is malformed or repeated; see part() in tests/lab/tiers.sh"
+	all_parts+=("$name")
+	part_size[$name]=$1 part_seconds[$name]=$3 part_flags[$name]=${4//,/ } part_description[$name]=$5
+	printf -v "part_command[$name]" '%q ' "${@:6}"
 }
 
-# need PREREQUISITE NAME...: skip these tiers on a host that lacks it; see cache.sh.
-need() {
-	local name
-	for name in "${@:2}"; do
-		tier_needs[$name]+=" $1"
+load_subjects() {
+	local file subject
+	. tests/lab/guests.sh
+	for file in tests/subjects/*.sh; do
+		subject=$(basename "$file" .sh)
+		# shellcheck source=/dev/null
+		. "$file"
 	done
+}
+
+has_flag() { [[ " ${part_flags[$2]} " = *" $1 "* ]]; } # flag, name
+
+# sized USUAL FULL: print a count, which is FULL only with LONG=1.  It must not select other tests.
+sized() { if [ -n "${LONG-}" ]; then echo "$2"; else echo "$1"; fi; }
+
+# each "WORD..." COMMAND...: run the command with each word as its last argument; fail if any run fails.
+each() {
+	local word status=0
+	for word in $1; do
+		"${@:2}" "$word" || status=1
+	done
+	return $status
 }
 
 run_or_skip() { # name
 	local prerequisite
-	for prerequisite in ${tier_needs[$1]-}; do
-		! skip_without "$prerequisite" "$1" || return 0
+	for prerequisite in history root; do
+		! { has_flag $prerequisite "$1" && skip_without $prerequisite "$1"; } || return 0
 	done
-	"tier_$1"
+	eval "${part_command[$1]}"
 }
 
-in_background() { [[ " ${background_tiers[*]} " = *" $1 "* ]]; } # name
-
-# tiers_of SET...: print the names, the longest tier first, so that the lanes finish together.  The
-# background tiers come last, so that they remain to fill the time in which guests sleep.
-tiers_of() {
-	local set name
-	for set; do
-		for name in ${tier_sets[$set]-}; do
-			in_background "$name"
-			echo "$? ${tier_seconds[$name]} $name"
-		done
+# longest_first NAME...: print the names in that order, so that the lanes finish together.  The
+# background parts come last, so that they remain to fill the time in which guests sleep.
+longest_first() {
+	local name
+	for name; do
+		has_flag background "$name"
+		echo "$? ${part_seconds[$name]} $name"
 	done | sort -s -k1,1nr -k2,2nr | cut -d' ' -f3
 }
 
-# set_of NAME SET: print SET if the tier belongs to it, and otherwise the tier's first set.
-set_of() { if [[ "${tier_sets[$2]-} " = *" $1 "* ]]; then echo "$2"; else echo "${tier_home[$1]}"; fi; }
-
-# describe_tiers SET: only the lines that begin a tier begin with a letter.
-describe_tiers() {
-	local name line label
-	for name in $(tiers_of "$1" | sort); do
-		printf -v label '%-22s %4d s' "$name" "${tier_seconds[$name]}"
-		while read -r line; do
-			printf '%-30s %s\n' "$label" "$line"
-			label=
-		done < <(tr -s '\t\n' ' ' <<<"${tier_descriptions[$name]}" | fmt -w 69)
+describe_parts() { # name...
+	local name
+	for name; do
+		printf '%-24s %-7s %4d s  %s\n' "$name" "${part_size[$name]}" "${part_seconds[$name]}" \
+			"${part_description[$name]}"
 	done
 }
-
-# sized USUAL FULL: print the size of a campaign, which is FULL only with LONG=1.
-sized() { if [ -n "${LONG-}" ]; then echo "$2"; else echo "$1"; fi; }
 
 # Create a directory for $results, and print its name.
 new_results() { mkdir -p build/logs && mktemp -d "$PWD/build/logs/$(date +%Y%m%d-%H%M%S).XXX"; }
 
-# Print the hash of the checked-out commit's tree; fail if any file differs from it.
-clean_tree() {
+# tree_hash [PATHSPEC]...: print a hash of these committed files; fail if any has uncommitted changes.
+tree_hash() {
 	local changes
-	changes=$(git status --porcelain 2>/dev/null) && [ -z "$changes" ] && git rev-parse 'HEAD^{tree}'
+	changes=$(git status --porcelain -unormal -- "$@" 2>/dev/null) && [ -z "$changes" ] &&
+		git ls-files --stage -- "$@" | git hash-object --stdin
 }
 
-# keep_passes DIRECTORY: record there the tiers that pass while the sources stay as they are now.
+code_hash() { tree_hash . ':!*.md' ':!userspace/man' ':!userspace/redis/*.[1-9]'; }
+
+# keep_passes DIRECTORY: record there the parts that pass while the code stays as it is now.
 keep_passes() {
-	tested_tree=$(clean_tree) && mkdir -p "$1/$tested_tree" && passes=$1/$tested_tree
+	tested_code=$(code_hash) && passes=$1 && return
+	echo "== no pass is recorded or reused: the code has uncommitted changes, or no repository"
 }
 
-# resume NAME...: take the results of the tiers that have passed before, so that no lane runs them.
+# pass_file NAME: print the file for a pass of this part on the present tree; fail if it has none.
+pass_file() {
+	local key
+	[ -n "${passes-}" ] && key=$(code_hash) && [ "$key" = "$tested_code" ] || return
+	! has_flag docs "$1" || key=$(tree_hash) || return
+	echo "$passes/$key/$1"
+}
+
+# record_pass NAME FILE: a power cut leaves either the whole record or none.
+record_pass() {
+	mkdir -p "${2%/*}" && cp "$results/$1/counts" "$2.new" && sync "$2.new" && mv "$2.new" "$2" &&
+		sync "${2%/*}"
+}
+
+# resume NAME...: take the results of the parts that have passed before, so that no lane runs them.
 resume() {
-	local name
+	local name file
 	for name; do
-		[[ -n ${passes-} && -s $passes/$name ]] || continue
-		mkdir "$results/$name" && cp "$passes/$name" "$results/$name/counts" &&
-			echo "== $name: passed earlier on this commit"
+		file=$(pass_file "$name") || continue
+		[ -s "$file" ] || continue
+		mkdir -p "$results/$name" && cp "$file" "$results/$name/counts" && echo "== $name: passed earlier"
 	done
 }
 
@@ -111,19 +140,20 @@ check_plans() {
 		END { settle() }' "$1"
 }
 
-# run_tier NAME: run the tier, and record its log and its counts.  A tier that exits with an
+# run_part NAME: run the part, and record its log and its counts.  A part that exits with an
 # error without reporting a failed test, or reports no test at all, counts as one failure.
-run_tier() {
-	local name=$1 log=$results/$1/log began=$SECONDS status passed failed skipped cpu unmet
+run_part() {
+	local name=$1 log=$results/$1/log began=$SECONDS status passed failed skipped cpu unmet record
+	record=$(pass_file "$name")
 	[ -z "${verbose-}" ] || echo "== $name: started"
 	(
-		export PAXOS_LAB_COSTS=${COSTS:+$COSTS/$name}
+		export PAXOS_LAB_COSTS=${COSTS:+$COSTS/${name/\//-}}
 		(run_or_skip "$name")
 		status=$?
 		times >"$log.times"
 		exit $status
 	) 2>&1 | tee "$log" |
-		if [ -n "${verbose-}" ]; then sed -u "s/^/[$name] /"; else cat >/dev/null; fi
+		if [ -n "${verbose-}" ]; then sed -u "s|^|[$name] |"; else cat >/dev/null; fi
 	status=${PIPESTATUS[0]}
 	unmet=$(check_plans "$log")
 	[ -z "$unmet" ] || echo "$unmet" >>"$log"
@@ -133,14 +163,14 @@ run_tier() {
 	failed=$(grep -acE '^ *not ok\b' "$log")
 	((failed > 0 || (status == 0 && passed + skipped > 0))) || failed=1
 	echo "$passed $failed $skipped $((SECONDS - began)) $cpu" >"$results/$name/counts"
-	if [ -n "${passes-}" ] && [ "$(clean_tree)" = "$tested_tree" ]; then
-		rm -f "$passes/$name"
-		((failed > 0 || passed == 0)) || cp "$results/$name/counts" "$passes/$name"
+	if [[ -n $record && $(pass_file "$name") = "$record" ]]; then
+		rm -f "$record"
+		((failed > 0 || passed == 0)) || record_pass "$name" "$record"
 	fi
 	{
 		flock 9
-		[[ $failed = 0 || -n ${verbose-} ]] || grep -avE '^ *ok\b' "$log" | sed "s/^/[$name] /"
-		printf '== %-23s %4d passed, %d failed, %d skipped, %d s, %d s of CPU time\n' \
+		[[ $failed = 0 || -n ${verbose-} ]] || grep -avE '^ *ok\b' "$log" | sed "s|^|[$name] |"
+		printf '== %-25s %4d passed, %d failed, %d skipped, %d s, %d s of CPU time\n' \
 			"$name:" "$passed" "$failed" "$skipped" $((SECONDS - began)) "$cpu"
 	} 9<"$results"
 }
@@ -154,7 +184,7 @@ print_progress() { # name...
 			running+=", $name ($(grep -acE '^ *(not )?ok\b' "$results/$name/log") tests)"
 		fi
 	done
-	echo "   $SECONDS s: $finished of $# tiers are done${running:+; running${running#,}}"
+	echo "   $SECONDS s: $finished of $# parts are done${running:+; running${running#,}}"
 }
 
 # with_progress SECONDS NAME...: copy the input, and print the progress when it pauses that long.
@@ -172,33 +202,38 @@ with_progress() {
 	done
 }
 
-# lane NAME...: run the tiers that no other lane has taken.
+# lane NAME...: run the parts that no other lane has taken.
 lane() {
 	local name
 	for name; do
+		mkdir -p "$results/${name%/*}"
 		mkdir "$results/$name" 2>/dev/null || continue
-		run_tier "$name"
+		run_part "$name"
 	done
 }
 
 # summarize NAME...: print the first failures and the totals; fail if any test failed.  The
 # failures are repeated here because CI may keep only the end of the output.
 summarize() {
-	local name log passed failed skipped totals=(0 0 0)
+	local name log passed failed skipped seconds totals=(0 0 0) now=0 earlier=0
 	for name; do
 		log=$results/$name/log
-		if ! read -r passed failed skipped _ 2>/dev/null <"$results/$name/counts"; then
-			passed=0 failed=1 skipped=0
+		if ! read -r passed failed skipped seconds _ 2>/dev/null <"$results/$name/counts"; then
+			passed=0 failed=1 skipped=0 seconds=0
 			echo "== $name FAILED: it did not run to its end"
 		elif [ "$failed" != 0 ]; then
 			echo "== $name FAILED: see $log"
 			{ grep -aE -m 5 -A 12 '^ *not ok\b|^guest: ' "$log" || tail -n 5 "$log"; } |
-				sed "s/^/[$name] /"
+				sed "s|^|[$name] |"
+		elif [ "$passed" = 0 ]; then
+			echo "== WARNING: all tests of $name were skipped; see $log"
 		fi
+		if [ -e "$log" ]; then ((now += seconds)); else ((earlier += seconds)); fi
 		((totals[0] += passed, totals[1] += failed, totals[2] += skipped))
 	done
 	! lacks_history ||
 		echo "== WARNING: this tree lacks the git history, so nothing was compared with a release"
+	((earlier == 0)) || echo "== the parts took $now s in this run, and the recorded passes $earlier s"
 	echo "== finished in $SECONDS s; the logs are in $results"
 	printf '%d passed, %d failed, %d skipped\n' "${totals[@]}"
 	[ "${totals[1]}" = 0 ]

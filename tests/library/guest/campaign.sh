@@ -81,8 +81,8 @@ small_values() {
 }
 
 faults=(small_values kill_all kill_while_saving restart_node long_partition kill_while_fetching)
-[ "$size" != long ] || faults+=(isolate_leader long_outage large_values kill_while_saving
-				kill_while_saving kill_all kill_one{,}{,,,,,,,,,,})
+! thorough || faults+=(isolate_leader long_outage large_values kill_while_saving
+		       kill_while_saving kill_all kill_one{,}{,,,,,,,,,,})
 
 run_faults() { # kills
 	local fault host
@@ -137,10 +137,11 @@ is_linearizable() { # least
 }
 
 kills=1 operations=500 large_keys=8 events=(kill restart partition transfer trim)
-if [ "$size" = long ]; then
+if thorough; then
 	# With 6 MB of state, the library appends to the tail instead of saving at every trim.
-	kills=100 operations=10000 large_keys=120 events+=(tail)
+	large_keys=120 events+=(tail)
 fi
+[ "$size" != long ] || kills=100 operations=10000
 
 begin_group "faults under load, seed ${seed:-1}"
 check "all hosts have the same state after kills, restarts and partitions" survives_faults $kills

@@ -114,7 +114,6 @@ lossy() {
 
 begin_group "three members"
 check "64 MiB arrive although the sender dies midway" sender_dies
-[ "$size" = long ] || return 0
 begin_group "one member"
 check "64 MiB arrive" from_one_host 64
 begin_group "one member, ten times the state"

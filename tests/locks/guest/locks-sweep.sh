@@ -59,9 +59,9 @@ begin_locks "nested locks"
 scenario "2,000 threads that hold another lock" threads_under_locks 2000 1
 scenario "they delay the kill no more if they hold 100 locks" nesting_is_free 2000
 end_locks
-[ "$size" = long ] || return 0
 measure "an idle host" threads_outside 0
 measure "10,000 threads outside the cgroup" threads_outside 10000
 measure "256 holders and 10,000 other threads" full_table_expires 10000
+[ "$size" = long ] || return 0
 measure "100,000 threads outside the cgroup" threads_outside 100000
 measure "100,000 threads inside the cgroup" threads_inside 100000

@@ -38,7 +38,7 @@ def mixed_files(release, current):
 @contextlib.contextmanager
 def observed_lab(files):
     """Yield a lab and the observer that its guests report to."""
-    tool("flock", HERE, "make", "-s", "-C", HERE)     # another tier may be building too
+    tool("flock", HERE, "make", "-s", "-C", HERE)     # another part may be building too
     programs = (HERE / "build/holder", HERE / "build/client",
                 HERE.parents[2] / "userspace/paxosctl/paxosctl")
     with Observer() as observer, Lab.create(

@@ -89,16 +89,14 @@ access=(--tls --insecure --user app --pass secret --no-auth-warning)
 ok "a host without its data is not ready" loses_its_data
 ok "it rejoins, and is ready again" rejoins
 
-if [ "$size" = long ]; then
-	begin_redis "a data set that is larger than the journal"
-	more=(--rdbcompression no)
-	access=()
-	ok "the peers trim while a node is down" falls_behind
-	ok "the data arrives while writes continue and the first sender dies" transfers_under_load
-	touch /tmp/enough
-	sed 's/^/# /' /tmp/figures
-	ok "the hosts are identical" is_identical
-fi
+begin_redis "a data set that is larger than the journal"
+more=(--rdbcompression no)
+access=()
+ok "the peers trim while a node is down" falls_behind
+ok "the data arrives while writes continue and the first sender dies" transfers_under_load
+touch /tmp/enough
+sed 's/^/# /' /tmp/figures
+ok "the hosts are identical" is_identical
 
 begin_redis "cleanup"
 options=

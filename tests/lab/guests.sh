@@ -1,7 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Helpers that run tiers in guests.  A KERNEL is a name that lab/kernel.sh accepts.
+# Helpers that run tests in guests.  A KERNEL is a name that lab/kernel.sh accepts.
+
+# Several subjects run these selftest files.
+cluster_files="load errors cluster loss partition consumer contexts limits"
 
 kernel_setting() { # kernel variable
 	local directory
@@ -22,7 +25,7 @@ with_module() { # kernel command...
 	directory=$(modules "$1") && "${@:2}" --module "$directory"
 }
 
-in_guest() { # kernel, small|full|lab|long, timeout, parts, guest's options...
+in_guest() { # kernel, small|full|lab|long, timeout, selftest files, guest's options...
 	local kernel=$1 size=$2 timeout=$3 parts=${PARTS:-$4} directory file files=()
 	shift 4
 	directory=$(modules "$kernel") || return

@@ -1,0 +1,12 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The commands of the guides.  The recipes for locks are in the subject locks.
+
+part ci guides 96 docs "The commands in the README and the guides work." guide_commands
+part release applications 60 docs "The recovery procedures keep the data of libpaxos, Redis and locks." \
+	with_module stock tests/acceptance/docs/run --applications
+part release procedures 250 docs,root "The procedures keep the data on hosts with systemd that reboot." \
+	with_module stock tests/system/procedures
+
+guide_commands() { with_module stock tests/acceptance/docs/run && tests/acceptance/docs/insmod; }

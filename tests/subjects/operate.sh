@@ -1,0 +1,29 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The commands and procedures of paxosctl, and monitoring.
+
+operator_run=(with_module stock tests/acceptance/operator/run)
+
+part ci interfaces 120 - "Exit status, errors and JSON of every paxosctl command." \
+	with_module stock tests/acceptance/interfaces/run
+part ci outcomes 30 - "Claims of health and safety are true under two seeded faults." \
+	"${operator_run[@]}" --faults 34 556
+part ci inherit 40 - "A wiped host returns with its settings, and a mistaken join is refused." \
+	in_guest stock full 900 enroll-inherit --virtual-time
+part release enroll 140 - "create and join when they are repeated, killed at each step or concurrent." \
+	in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" --virtual-time
+part release upkeep 100 - "key rotate, resize, backup and recover under load, and killed at each step." \
+	in_guest stock lab 1800 upkeep --virtual-time --memory 1536
+part release procedure-cuts 460 - "The procedure commands finish their job after a power cut at each step." \
+	with_module stock tests/system/procedure-cuts
+# shellcheck disable=SC2046 # several words
+part release operator 170 - "Seeded sequences of procedures and mistakes, under load." \
+	"${operator_run[@]}" $(sized 1-13 "1-100 $(seq 103 6 175)")
+part release commands 90 - "Seeded procedure commands with each kind of application." \
+	"${operator_run[@]}" --commands "$(sized 1-7 1-40)"
+# shellcheck disable=SC2046 # several words
+part release outcomes-long 270 - "More seeded faults, in groups of many shapes and with each application." \
+	"${operator_run[@]}" --faults $(sized "1-10 77 185" 1-200) 206 224 242 276 811 8014
+part release bpftrace 55 - "The tracing scripts run under Debian's bpftrace." tests/system/bpftrace
+part release alerts 10 - "promtool accepts the metrics, and the alert rules pass their tests." tests/system/alerts

@@ -1,0 +1,85 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Compatibility with the releases.  tests/system/upgrade/README.md describes these tests.
+
+previous=$(previous_release)
+older=$(releases_since 0.3.0 | grep -vxF "$previous")
+
+part ci released-cores 25 host "Released cores deliver a log like the current one." \
+	make -s -C tests/kunit/released check
+part ci released-options 30 background "Command lines and configuration files parse as in the previous release." \
+	userspace/tests/released-options "$previous"
+part ci symbol-versions 15 history "A module that was built for the previous release loads and runs." \
+	keeps_symbols_of "$previous"
+# shellcheck disable=SC2086 # several words
+part release older-options 90 background,history "The same as released-options, for each release since 0.3.0." \
+	userspace/tests/released-options $older
+part release older-symbols 45 history "The same as symbol-versions, for each release since 0.3.0." \
+	each "$older" keeps_symbols_of
+part release hosts 440 history "Rolling upgrades, rollback and finalization from each release since 0.2.0." \
+	each "$(releases_since 0.2.0)" with_module stock tests/system/upgrade/hosts
+part release oldest-hosts 700 history "The same from both releases of 0.1.0." \
+	each "0.1.0 0.1.0-early" with_module stock tests/system/upgrade/hosts
+part release commands 130 history "key rotate, resize, backup and recover beside released hosts." \
+	each "0.3.0 0.4.0 $previous" with_module stock tests/system/upgrade/procedures
+part release tie-breaker 60 history "Claims and a tie-breaker beside 0.2.0." \
+	with_module stock tests/system/upgrade/reports
+part release machine 100 history "A state machine is upgraded from 0.4.0 and from the previous release." \
+	each "0.4.0 $previous" with_module stock tests/system/upgrade/machine
+part release locks 440 history "Locks work during and after upgrades." lock_upgrades
+part release library 200 history "Released programs and directories of libpaxos, and 80 submitters." \
+	library_upgrades
+
+build_released_consumer() { # release, directory with Module.symvers, output directory
+	cp "$(tests/lab/released "$1")/tests/selftests/modules/paxos_consumer.c" "$3" &&
+		printf 'obj-m := paxos_consumer.o\nccflags-y := -Werror -I%s -I%s\n' \
+			"$PWD"/include{,/uapi} >"$3/Kbuild" &&
+		make -s -C "$(kernel_setting stock KERNELDIR)" M="$3" CONFIG_DEBUG_INFO_BTF_MODULES= \
+			KBUILD_EXTRA_SYMBOLS="$2/Module.symvers" modules
+}
+
+keeps_symbols_of() { # release
+	local old new rebuilt status=0 verdict=ok
+	old=$(tests/lab/released "$1" module) && new=$(modules stock) || return
+	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
+	if cut -f1,2 "$old/Module.symvers" |
+		grep -vxFf <(cut -f1,2 "$new/Module.symvers" | grep -v ^0x00000000) >&2; then
+		verdict="not ok"
+	fi
+	echo "$verdict - every symbol of $1 has kept its version"
+	rebuilt=$(mktemp -d) && build_released_consumer "$1" "$new" "$rebuilt" &&
+		in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/" \
+			--file "$rebuilt/paxos_consumer.ko:/rebuilt/" || status=1
+	rm -rf "$rebuilt"
+	return $status
+}
+
+lock_upgrades() {
+	local old next release status=0
+	old=$(tests/lab/released 0.2.0 module) &&
+		next=$(modules stock tests/locks/mutants/next-version.mutant) || return
+	in_guest stock full 1800 locks-journal --virtual-time --file "$old/paxos.ko:/released/" \
+		--file "$old/paxos_lock.ko:/released/" || status=1
+	for release in 0.2.0 0.3.0 0.4.0 "$(previous_release)"; do
+		with_module stock tests/locks/system/rolling "$release" || status=1
+	done
+	with_module stock tests/locks/system/moves --rounds "$(sized 2 10)" || status=1
+	with_module stock tests/locks/system/upgrade --next-module "$next" && return $status
+}
+
+verified_starts_beside() { # release
+	local tools
+	echo "# release $1"
+	tools=$(tests/lab/released "$1" tools) &&
+		make -s -C tests/library/guest build/kv-released RELEASED="$tools" &&
+		library_tests full 900 mixed
+}
+
+library_upgrades() {
+	local status=0
+	with_module stock tests/acceptance/installed/run --long || status=1
+	verified_starts_beside 0.4.0 || status=1
+	verified_starts_beside "$(previous_release)" || status=1
+	with_module stock tests/system/upgrade/library && return $status
+}
