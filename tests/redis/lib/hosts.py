@@ -6,7 +6,6 @@ keeps its snapshots on a file system on a disk that loses what was not flushed, 
 """
 
 import pathlib
-import random
 import sys
 import time
 from collections.abc import Sequence
@@ -15,7 +14,9 @@ TESTS = pathlib.Path(__file__).resolve().parents[2]
 ROOT = TESTS.parent
 sys.path.insert(0, str(TESTS / "lab"))
 
-from common import EXT4_OPTIONS, INSTALL_KEY, KEY_FILE, LabError, on_each, tool  # noqa: E402
+from common import LabError, on_each  # noqa: E402
+from cuts import Workload, base_files  # noqa: E402
+from groups import Group  # noqa: E402
 from lab import Lab  # noqa: E402
 
 HOSTS = (1, 2, 3)
@@ -38,18 +39,20 @@ def address(host: int) -> str:
 def files(module: pathlib.Path) -> list[str]:
     """What the machines need, as the lab wants it."""
     needed = PROGRAMS | {
-        module / "paxos.ko": "/paxos.ko",
         ROOT / "userspace/redis/paxos.so": "/paxos.so",
-        ROOT / "userspace/paxosctl/paxosctl": "/bin/paxosctl",
         TESTS / "selftests/redis-load": "/bin/redis-load",
         TESTS / "selftests/redis-clients": "/bin/redis-clients",
     }
-    return [f"{source}:{target}" for source, target in needed.items()]
+    return base_files(module) + [f"{source}:{target}" for source, target in needed.items()]
 
 
-class Hosts:
-    def __init__(self, lab: Lab, chance: random.Random) -> None:
-        self.lab, self.chance = lab, chance
+class Hosts(Workload):
+    diagnosis = "paxosctl status kv; tail -n 15 /data/log"
+
+    def __init__(self, lab: Lab, seed: int) -> None:
+        super().__init__(lab, seed)
+        self.group = Group(lab)
+        self.clock_error: dict[int, int] = {}
 
     def redis(self, host: int, *words: object) -> str:
         """What this host's server answers to the machine of the clients."""
@@ -64,37 +67,26 @@ class Hosts:
     def begin(self) -> None:
         """From machines that do not exist to three servers that answer."""
         for host in HOSTS:
-            disk = self.lab.guests[host].disk(1, "img")
-            disk.parent.mkdir()
-            tool("truncate", "-s", DISKS[1], disk)
-            tool("/sbin/mke2fs", *EXT4_OPTIONS, disk)
+            self.make_disks(host)
         self.lab.boot(*HOSTS, CLIENTS)
-        cluster = pathlib.Path("/proc/sys/kernel/random/uuid").read_text().strip()
-        on_each(lambda host: self.lab.must(
-            host, f"paxosctl format /dev/vda --size 16M --voters 1,2,3 --cluster {cluster}"
-            f" --node {host}"))
+        on_each(lambda host: self.group.format(host, "--size 16M"))
         self.start(HOSTS)
 
     def start(self, hosts: Sequence[int]) -> None:
         """After a boot: the clock, the group, the server."""
-        wrong = {host: self.chance.randint(-CLOCK_WRONG_S, CLOCK_WRONG_S) for host in hosts}
-        on_each(lambda host: self._start(host, int(time.time()) + wrong[host]), hosts)
+        self.clock_error = {host: self.random.randint(-CLOCK_WRONG_S, CLOCK_WRONG_S) for host in hosts}
+        super().start(hosts)
 
-    def _start(self, host: int, clock: int) -> None:
-        lines = [f"group add kv --device /dev/vda --listen {address(host)}:7400 --key-file {KEY_FILE}"]
-        lines += [f"peer add kv {n} {address(n)}:7400" for n in HOSTS if n != host]
-        group = " ".join(f"'{line}'" for line in lines)
-        self.lab.must(host, f"date -s @{clock} >/dev/null && mkdir -p /data && mount /dev/vdb /data &&"
-                      f" {INSTALL_KEY} && insmod /paxos.ko &&"
-                      f" printf '%s\\n' {group} | paxosctl -B - >/dev/null &&"
-                      f" {SERVER}")
+    def start_host(self, host: int) -> None:
+        clock = int(time.time()) + self.clock_error[host]
+        self.lab.must(host, f"date -s @{clock} && mkdir -p /data && mount /dev/vdb /data")
+        self.group.start(host)
+        self.launch(host)
+
+    def launch(self, host: int) -> None:
+        self.lab.must(host, SERVER)
         self.lab.must(host, "for i in $(seq 600); do redis-cli ping 2>&1 | grep -qE 'PONG|MASTERDOWN' && exit;"
                       " usleep 100000; done; tail -n 20 /data/log; exit 1")
-
-    def cut(self, hosts: Sequence[int]) -> None:
-        """Their power; what they had not flushed is lost in part, or whole."""
-        for host in hosts:
-            self.lab.cut(host, self.chance.randrange(2 ** 32))
 
     def isolate(self, host: int) -> None:
         """From the other hosts: clients reach it all the same."""
@@ -119,12 +111,3 @@ class Hosts:
         if len(set(digests.values())) != 1 or len(digests[1][1]) != 40:
             raise LabError(f"the hosts have different data at slot {slot}: {digests}")
         return slot
-
-    def tell(self) -> None:
-        """What is known of each, after a failure."""
-        for host in HOSTS:
-            try:
-                out = self.lab.run(host, "paxosctl status kv; tail -n 15 /data/log", 20).out
-            except LabError as error:
-                out = str(error)
-            print(f"# host {host}:", out.replace("\n", "\n# "))
