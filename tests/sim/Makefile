@@ -111,7 +111,7 @@ build/sanitized/%.o: ../../%.c
 
 -include $(wildcard build/*/*/*/*.d build/*/*/*/*/*.d)
 
-# Tiers that run at the same time share this directory, so they build under a lock.
+# Parts that run at the same time share this directory, so they build under a lock.
 locked_make = flock . $(MAKE)
 
 test:
