@@ -96,6 +96,20 @@ static void a_higher_ballot_replaces_it(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[C].replica->repair.count, 0);
 }
 
+/* Otherwise replay would pair the older value with the newer ballot. */
+static void a_corrupt_record_replaces_an_older_value(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(C));
+
+	say_accept(lab, A, C, ballot_of(1, A), 1, "x", 0);
+	lab_write(lab, C);
+	say_accept(lab, B, C, ballot_of(2, B), 1, "y", 0);
+	lab_write(lab, C);
+	rot(lab, C, 1);
+	KUNIT_EXPECT_EQ(test, paxos_slot_at(lab->node[C].replica, 1)->ballot, ballot_of(2, B));
+	KUNIT_EXPECT_TRUE(test, paxos_slot_at(lab->node[C].replica, 1)->faulty);
+}
+
 /* What B, C, D and E, of five, say of slot 1 in their promises; A accepted nothing. */
 static const struct decision {
 	const char *story;
@@ -248,6 +262,20 @@ static void a_delivered_value_is_repaired_from_a_peer(struct kunit *test)
 	lab_boot(lab, C);
 	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	KUNIT_EXPECT_FALSE(test, paxos_repair_is_queued(r, 2));
+}
+
+/* Replay delivers the corrupt record before it reaches the repair. */
+static void a_repair_survives_a_restart(struct kunit *test)
+{
+	struct lab *lab = trio(test);
+
+	live(lab, 1500);
+	rot(lab, C, 2);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->repair.count, 1);
+	live(lab, 500);
+	lab_restart(lab, C);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->repair.count, 0);
+	KUNIT_EXPECT_EQ(test, lab->node[C].log[2].repairs, 0);
 }
 
 /* Who lost it itself gives nothing to others. */
@@ -531,10 +559,12 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_same_acceptance_makes_it_whole),
 	KUNIT_CASE(a_commit_index_does_not_deliver_a_lost_value),
 	KUNIT_CASE(a_higher_ballot_replaces_it),
+	KUNIT_CASE(a_corrupt_record_replaces_an_older_value),
 	KUNIT_CASE(a_slot_is_decided_by_those_that_know),
 	KUNIT_CASE(an_undecided_slot_waits_for_more_promises),
 	KUNIT_CASE(faults_are_bounded),
 	KUNIT_CASE(a_delivered_value_is_repaired_from_a_peer),
+	KUNIT_CASE(a_repair_survives_a_restart),
 	KUNIT_CASE(nobody_learns_from_who_lost_it),
 	KUNIT_CASE(a_value_that_is_trimmed_everywhere_needs_a_snapshot),
 	KUNIT_CASE(an_accept_that_repairs_leaves_a_sound_journal),
