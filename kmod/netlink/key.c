@@ -46,8 +46,10 @@ static struct paxos_group *lock_group(struct genl_info *info, u8 cmd, struct key
 	if (!reply->skb)
 		goto drop;
 	mutex_lock(&group->lock);
-	if (group->transmit.socket.socket)
+	if (group->transmit.socket.socket) {
+		__release(&group->lock);	/* sparse cannot follow a lock through ERR_PTR() */
 		return group;
+	}
 	mutex_unlock(&group->lock);
 	nlmsg_free(reply->skb);
 	NL_SET_ERR_MSG_ATTR(info->extack, attr, "the group is being deleted");
@@ -60,6 +62,7 @@ drop:
 /* Publish the keys in the status snapshot, then drop the engine lock and the reference. */
 static void unlock_group(struct paxos_group *group)
 {
+	__acquire(&group->lock);
 	spin_lock(&group->published.lock);
 	group->published.keys = group->keys->view;
 	spin_unlock(&group->published.lock);
