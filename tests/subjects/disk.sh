@@ -9,7 +9,7 @@ part ci storage 80 - "Disks that fail, lose writes or are mixed up. Each release
 	--file tests/system/upgrade/journals:/journals --file tests/lab/releases:/
 part ci datasync 68 - "A commit to a file takes one durable write, and errors stop the commits." \
 	datasync_on stock
-part release guards 90 - "The guards of the quorum and of a node's files. Corrupt records, and clones." \
+part ci guards 90 - "The guards of the quorum and of a node's files. Corrupt records, and clones." \
 	in_guest stock full 1500 "rot clone safeguards" --virtual-time
 part release storage-long 150 - "Flipped bits, and every flush point of a run." \
 	selftests stock "$(sized lab long)" "$(sized 1200 14400)" "logwrites flips"

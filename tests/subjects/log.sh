@@ -6,9 +6,9 @@
 interface_files="config netlink gid examples unload"
 
 part check cluster 95 - "Commits through a leader failure, restarts, packet loss and a partition." \
-	checked_selftests "$cluster_files teardown"
-part ci selftests 123 - "Configuration files, netlink, permissions and hostile input." \
-	checked_selftests "$interface_files swarm follow hostile teardown"
+	checked_selftests FZP "$cluster_files teardown"
+part ci selftests 123 - "Configuration files, netlink, permissions, hostile input and memory leaks." \
+	checked_selftests FZPU "$interface_files swarm follow hostile teardown"
 part ci protocol 156 - "Modes, leader transfer, membership, trimming, deduplication and streams." \
 	in_guest stock full 1500 "modes transfer members full trim sessions streams strict" --virtual-time
 part ci timing 86 - "Delays, priority, memory pressure, learners, barriers, costs and fairness." \
@@ -16,6 +16,10 @@ part ci timing 86 - "Delays, priority, memory pressure, learners, barriers, cost
 # These flood a node, occupy the CPU or need a virtio disk, so they cannot run in virtual time.
 part ci realtime 96 - "Keys, flushes per commit, hibernation, and every reason for a stall." \
 	selftests stock full 1500 "load keys flushes sleep why"
+part ci recovery 100 - "Operator mistakes, claims, channels, health, hand-overs and routing changes." \
+	in_guest stock full 1500 "recovery addresses claims channels health handover routes" --virtual-time
+part ci networks 70 - "Path MTUs, two networks, hung disks and repeated commands." \
+	in_guest stock full 1500 "mtu stalls admin networks" --virtual-time --file /usr/sbin/nft:/bin/
 part ci speed 40 - "A commit costs no more than the baseline allows." with_module stock tests/bench/run quick
 part release cluster-long 300 - "The cluster tests and the interfaces with higher counts." \
 	selftests stock "$(sized lab long)" "$(sized 2400 25000)" "$cluster_files $interface_files teardown"
@@ -25,8 +29,6 @@ part release protocol-long 420 - "Bad links, MTUs, NAT, two networks, stale and 
 	in_guest stock "$(sized lab long)" 2400 \
 	"mtu modes full trim inspect rollback salvage stalls freezer strict admin links nat networks" \
 	--virtual-time --file /usr/sbin/nft:/bin/
-part release recovery 100 - "Operator mistakes, claims, channels, health, hand-overs and routing changes." \
-	in_guest stock full 1500 "recovery addresses claims channels health handover routes" --virtual-time
 part release reports 100 - "Members report their claims, and a tie-breaker trims by itself." report_tests
 part release bounds 310 - "The limits on the memory and CPU time that local users can take." \
 	in_guest stock lab 3600 bounds --virtual-time --memory 2048
@@ -46,8 +48,10 @@ part bench bench-hosts 300 root,+ssh "bench/hosts compares three guests with etc
 	with_module stock tests/bench/remote/test
 
 # CI has no debug kernel.  This guest instead checks the slab caches that the module uses.
-slub_debug='slub_debug=FZP,kmalloc-*,skbuff_*,bio*,UDP*,NETLINK,net_namespace'
-checked_selftests() { selftests stock full 1800 "$1 slabs" --cpus 2 --append "$slub_debug"; } # selftest files
+checked_selftests() { # flags of slub_debug, selftest files
+	selftests stock full 1800 "$2 slabs" --cpus 2 \
+		--append "slub_debug=$1,kmalloc-*,skbuff_*,bio*,UDP*,NETLINK,net_namespace"
+}
 
 fragmented_on() { in_guest "$1" full 600 fragmented --virtual-time --memory 512; } # kernel
 

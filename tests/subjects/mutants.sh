@@ -24,7 +24,7 @@ library_mutants() {
 exposes_use_after_free() {
 	local module output verdict=ok
 	module=$(modules stock tests/system/use-after-free.mutant) || return
-	if output=$(PARTS='' MODULES=$module checked_selftests "load errors" 2>&1) ||
+	if output=$(PARTS='' MODULES=$module checked_selftests FZP "load errors" 2>&1) ||
 		! grep -E 'BUG kmalloc.*Poison overwritten' <<<"$output"; then
 		verdict="not ok"
 		echo "# ${output//$'\n'/$'\n'# }"
