@@ -34,6 +34,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 
 import network
@@ -78,6 +79,13 @@ KERNEL_ARGUMENTS = (
 OWN_PROCESS_GROUP = {"process_group": 0} if sys.version_info >= (3, 11) else {"preexec_fn": os.setpgrp}
 
 Result = collections.namedtuple("Result", "status out err")
+
+
+def exit_on_signals():
+    """Unwind the stack on SIGTERM and SIGHUP, because the guests would outlive a killed process."""
+    if threading.current_thread() is threading.main_thread():
+        for number in (signal.SIGTERM, signal.SIGHUP):
+            signal.signal(number, lambda number, _: sys.exit(128 + number))
 
 
 def quoted(text):
@@ -412,6 +420,7 @@ class Lab:
         `qemu`: more arguments of QEMU's.
         `fua`: SCSI disks with FUA; the guest must load virtio_scsi and sd_mod.
         """
+        exit_on_signals()
         if os.environ.get("PAXOS_LAB_ACCEL") == "fast" and not virtual_time:
             cpus = 1  # with two, the guest's boot times out
         if virtual_time and kernel == "stock" and cpus == 1 and not apic_timer:
