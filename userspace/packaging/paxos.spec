@@ -11,7 +11,7 @@ with Multi-Paxos. Acknowledged values survive crashes, power failures and
 network partitions, and the log stays available while a majority is up.}
 
 Name:           paxos
-Version:        0.6.0
+Version:        0.7.0
 Release:        1%{?dist}
 Summary:        Replicated log in the Linux kernel
 License:        GPL-2.0-only AND GPL-2.0-only WITH Linux-syscall-note AND LGPL-2.1-only
@@ -187,6 +187,15 @@ fi
 %{python3_sitelib}/paxos/
 
 %changelog
+* Mon Jan 04 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.7.0-1
+- Read older-versions.md first. No format changes
+- Under load, hosts and their callers take turns
+- Fix the loss of values from journals in files on file systems such as JFS
+- Correct the recipes for log consumers and for scheduled jobs
+- propose --lines skips empty lines, and works on thin links
+- status --check --strict fails whenever the failure tolerance is reduced
+- Kernel modules can release their objects in any state
+
 * Sun Jan 03 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.6.0-1
 - Read older-versions.md first
 - New groups use log format 5, which 0.5.0 cannot read
