@@ -70,6 +70,7 @@ static inline u32 disk_streams(u8 node)
 /* shell.c */
 int disk_lab_init(struct kunit *test);
 void disk_lab_exit(struct kunit *test);
+bool disk_logged(const char *text);
 void disk_write_late(struct lab *lab, u8 node);
 void disk_trim(struct lab *lab, u8 node, u64 slot);
 

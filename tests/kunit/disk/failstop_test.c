@@ -32,7 +32,9 @@ static void expect_stopped(struct lab *lab, int err)
 	KUNIT_EXPECT_EQ(lab->test, paxos_journal_error(journal), err);
 	bulk_accept(lab, 1, false);
 	KUNIT_ASSERT_TRUE(lab->test, !paxos_journal_prepare(journal, lab->node[A].batch, &state));
+	disk_logged(NULL);
 	KUNIT_EXPECT_EQ(lab->test, paxos_journal_set_claims(journal, claims), err);
+	KUNIT_EXPECT_TRUE(lab->test, disk_logged(NULL));
 	KUNIT_EXPECT_EQ(lab->test, port_crc(disks[A].memory, DISK_SIZE), crc);
 	if (disks[A].medium)
 		memcpy(disks[A].memory, disks[A].medium, DISK_SIZE);
@@ -113,7 +115,65 @@ static void a_start_during_sleep_stops_the_node(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_supers_commit(&other), 0);
 	paxos_supers_close(&other);
 	paxos_journal_check_resume(journal);
+	KUNIT_EXPECT_TRUE(test, disk_logged("started from this device while this host slept"));
 	expect_stopped(lab, -ESTALE);
+}
+
+static void count_wakeup(void *count)
+{
+	++*(u32 *)count;
+}
+
+static void a_prepared_batch_is_not_written_after_a_restore(struct kunit *test)
+{
+	struct lab *lab = bulk_start(test, 1, 100);
+	struct paxos_journal *journal = disks[A].journal;
+	u64 durable = paxos_journal_durable(journal);
+	struct paxos_hard_state state = {};
+
+	KUNIT_ASSERT_TRUE(test, paxos_journal_prepare(journal, lab->node[A].batch, &state));
+	KUNIT_EXPECT_EQ(test, paxos_journal_write_age_us(journal, disk_now_us + 7), 7);
+	paxos_journal_disown(journal);
+	paxos_journal_submit(journal);
+	KUNIT_EXPECT_FALSE(test, paxos_journal_busy(journal));
+	KUNIT_EXPECT_EQ(test, paxos_journal_write_age_us(journal, disk_now_us + 7), 0);
+	KUNIT_EXPECT_EQ(test, paxos_journal_durable(journal), durable);
+}
+
+/* Each write and each change of the format or the error wakes the engine. */
+static void the_last_free_batch_is_used_and_then_the_journal_fails(struct kunit *test)
+{
+	struct lab *lab = bulk_start(test, 1, 100);
+	struct paxos_journal *journal = disks[A].journal;
+	struct paxos_hard_state state = {};
+	u32 wakeups = 0;
+
+	paxos_journal_on_complete(journal, count_wakeup, &wakeups);
+	KUNIT_EXPECT_EQ(test, paxos_journal_set_format(journal, PAXOS_FORMAT_LARGE), 0);
+	journal->taken = journal->freed + journal->ring.size - PAXOS_BATCH_MAX;
+	KUNIT_ASSERT_TRUE(test, paxos_journal_prepare(journal, lab->node[A].batch, &state));
+	paxos_journal_submit(journal);
+	KUNIT_EXPECT_FALSE(test, paxos_journal_prepare(journal, lab->node[A].batch, &state));
+	KUNIT_EXPECT_EQ(test, paxos_journal_error(journal), -ENOSPC);
+	KUNIT_EXPECT_TRUE(test, disk_logged("disk: the journal is full: error -28"));
+	KUNIT_EXPECT_EQ(test, wakeups, 3);
+
+	journal->error = 0;
+	journal->taken = journal->freed + journal->ring.size - PAXOS_BATCH_MAX;
+	paxos_journal_fail(journal, -ENOSPC);
+	KUNIT_EXPECT_TRUE(test, disk_logged("the storage is out of space"));
+	KUNIT_EXPECT_EQ(test, wakeups, 4);
+}
+
+static void messages_hold_no_control_character_of_the_path(struct kunit *test)
+{
+	static const char path[] = "a\n\x1f ~\x7f\xc2\x80\xc2\x9f\xc2\xa0\xc3\x80";
+	struct paxos_journal *journal = paxos_journal_take(A, path, NULL);
+
+	paxos_journal_fail(journal, -EIO);
+	KUNIT_EXPECT_TRUE(test, disk_logged("a?? ~?????\xc2\xa0\xc3\x80: journal write failed"));
+	KUNIT_EXPECT_EQ(test, strcmp(paxos_journal_path(journal), path), 0);
+	paxos_journal_close(journal);
 }
 
 static struct kunit_case cases[] = {
@@ -124,6 +184,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_unrecorded_loss_of_state_stops_the_node),
 	KUNIT_CASE(a_restored_snapshot_stops_the_node),
 	KUNIT_CASE(a_start_during_sleep_stops_the_node),
+	KUNIT_CASE(a_prepared_batch_is_not_written_after_a_restore),
+	KUNIT_CASE(the_last_free_batch_is_used_and_then_the_journal_fails),
+	KUNIT_CASE(messages_hold_no_control_character_of_the_path),
 	{}
 };
 

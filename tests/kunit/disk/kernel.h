@@ -148,7 +148,7 @@ static inline void assign_bit(u64 bit, unsigned long *map, bool on)
 	map[bit / 64] = (map[bit / 64] & ~(1ul << bit % 64)) | (unsigned long)on << bit % 64;
 }
 
-/* What is said: of an error alone. */
+/* Messages: all are kept for disk_logged(), and errors are also printed. */
 struct nlattr;
 
 struct netlink_ext_ack {
@@ -157,9 +157,9 @@ struct netlink_ext_ack {
 
 #define __printf(text, values)		__attribute__((format(printf, text, values)))
 #define scnprintf(...)			snprintf(__VA_ARGS__)
-#define pr_err(format, ...)		printf("# " format, ##__VA_ARGS__)
+#define pr_err(...)			disk_log(true, __VA_ARGS__)
 #define pr_err_ratelimited(...)		pr_err(__VA_ARGS__)
-#define pr_warn(...)			((void)(0 && printf(__VA_ARGS__)))
+#define pr_warn(...)			disk_log(false, __VA_ARGS__)
 #define pr_warn_ratelimited(...)	pr_warn(__VA_ARGS__)
 #define pr_notice(...)			pr_warn(__VA_ARGS__)
 #define pr_info(...)			pr_warn(__VA_ARGS__)
@@ -169,6 +169,8 @@ struct netlink_ext_ack {
 #define trace_paxos_journal_write(...)	((void)0)
 #define trace_paxos_journal_written(...) ((void)0)
 #define trace_paxos_recovery(...)	((void)0)
+
+__printf(2, 3) void disk_log(bool error, const char *format, ...);
 
 /* Block devices: submit_bio() and the rest are in device.c. */
 typedef unsigned int blk_opf_t;

@@ -11,8 +11,9 @@ static void add_partition_table(void)
 
 static int open_supers(void)
 {
+	struct netlink_ext_ack extack;
 	struct paxos_supers supers = {};
-	int err = paxos_supers_open(&supers, &disks[A].journal->device, NULL);
+	int err = paxos_supers_open(&supers, &disks[A].journal->device, &extack);
 
 	paxos_supers_close(&supers);
 	return err;
@@ -25,6 +26,33 @@ static void a_start_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, open_supers(), 0);
 	add_partition_table();
 	KUNIT_EXPECT_EQ(test, open_supers(), -EMEDIUMTYPE);
+	KUNIT_EXPECT_TRUE(test, disk_logged("something else may use it"));
+}
+
+static void expect_refusal(struct kunit *test, struct paxos_super super, int err, const char *text)
+{
+	u32 i;
+
+	for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
+		paxos_super_seal(&super, i, DISK_SIZE);
+		memcpy(disks[A].memory + paxos_super_offset(i, DISK_SIZE), &super, sizeof(super));
+	}
+	KUNIT_EXPECT_EQ(test, open_supers(), err);
+	KUNIT_EXPECT_TRUE(test, disk_logged(text));
+}
+
+static void other_refusals_name_their_cause(struct kunit *test)
+{
+	struct paxos_super super;
+
+	lab_start(test, 3, paxos_bit(A));
+	super = *paxos_journal_super(disks[A].journal);
+	super.ring_size = 0;
+	expect_refusal(test, super, -EUCLEAN, "superblock is inconsistent");
+	super.version = cpu_to_le32(PAXOS_LOG_FORMAT + 1);
+	expect_refusal(test, super, -EPROTONOSUPPORT, "unsupported disk format version");
+	super.magic = 0;
+	expect_refusal(test, super, -EMEDIUMTYPE, "device is not formatted");
 }
 
 static void a_running_node_stops_before_its_next_update(struct kunit *test)
@@ -63,6 +91,7 @@ static void a_resumed_host_stops_at_once(struct kunit *test)
 	lab_start(test, 3, paxos_bit(A));
 	add_partition_table();
 	paxos_journal_check_resume(disks[A].journal);
+	KUNIT_EXPECT_TRUE(test, disk_logged("something else has written its signature"));
 	KUNIT_EXPECT_EQ(test, paxos_journal_error(disks[A].journal), -EMEDIUMTYPE);
 }
 
@@ -79,6 +108,7 @@ static void a_valid_copy_holds_no_signature(struct kunit *test)
 
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_start_is_refused),
+	KUNIT_CASE(other_refusals_name_their_cause),
 	KUNIT_CASE(a_running_node_stops_before_its_next_update),
 	KUNIT_CASE(a_running_node_spares_the_superblocks_of_a_new_format),
 	KUNIT_CASE(a_resumed_host_stops_at_once),

@@ -2,6 +2,8 @@
 /*
  * Shell: what kmod's engine and chores do with a journal, for the nodes of a lab.
  */
+#include <stdarg.h>
+
 #include "disk.h"
 #include "../../../kmod/extack.h"
 
@@ -16,6 +18,31 @@ struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 
 void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us)
 {
+}
+
+static char messages[1024];
+
+void disk_log(bool error, const char *format, ...)
+{
+	size_t used = strlen(messages);
+	char line[256];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(line, sizeof(line), format, args);
+	va_end(args);
+	snprintf(messages + used, sizeof(messages) - used, "%s", line);
+	if (error)
+		printf("# %s", line);
+}
+
+/* Was @text logged since the last call?  For NULL: was nothing logged? */
+bool disk_logged(const char *text)
+{
+	bool found = text ? !!strstr(messages, text) : !messages[0];
+
+	messages[0] = 0;
+	return found;
 }
 
 void paxos_extack(struct netlink_ext_ack *extack, const struct nlattr *attr,
@@ -206,4 +233,5 @@ void disk_lab_exit(struct kunit *test)
 		free(disks[i].medium);
 	}
 	memset(disks, 0, sizeof(disks));
+	messages[0] = 0;
 }
