@@ -12,7 +12,8 @@ include $(KUNIT)/sanitize.mk
 flags = $(sanitize) -Wdeclaration-after-statement -I$(KUNIT)
 # Of the kernel's headers kernel.h has what is used; they are empty.
 headers := $(filter-out linux/types.h,$(sort $(shell sed -n 's/^\#include <\(.*\)>$$/\1/p' \
-	$(KMOD)/*.h $(KMOD)/engine/*.h $(KMOD)/status/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch])))
+	$(KMOD)/*.h $(KMOD)/engine/*.h $(KMOD)/status/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch] \
+	$(KMOD)/net/peers.c)))
 empty_headers := $(headers:%=build/include/%)
 kernel := -D_GNU_SOURCE -D_PAXOS_TRACE_H -D_PAXOS_COMPAT_H -include kernel.h -Ibuild/include
 
