@@ -13,6 +13,7 @@
 struct line {
 	struct paxos_keys from, to;
 	struct paxos_datagram datagram;
+	struct paxos_join_datagram join;
 	struct paxos_frame frame;
 	u8 came[PAXOS_DATAGRAM_MAX + 1];
 	u8 sent[PAXOS_DATAGRAM_MAX + 1];
@@ -134,6 +135,8 @@ static void what_is_sealed_is_opened_by_any_implementation(struct kunit *test)
 	add(&line->to, file);
 	for (i = 0; i < ARRAY_SIZE(sessions); i++) {
 		head.to_session = sessions[i];
+		is_what_any_implementation_seals(test, &head, PIECE);
+		head.from_session += i % 2;
 		is_what_any_implementation_seals(test, &head, PIECE);
 	}
 	for (i = 0; i < 600; i++) {
@@ -417,6 +420,7 @@ static void a_session_that_is_back_knows_what_came(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_keys_superseded(&line->to, MEMBER, &head));
 	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
 	head.counter++;
+	KUNIT_EXPECT_FALSE(test, paxos_keys_superseded(&line->to, MEMBER, &head));
 	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
 	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &image));
 }
@@ -450,6 +454,11 @@ static void a_late_datagram_tells_nothing_of_keys(struct kunit *test)
 	paxos_keys_drop(&line->to, head.key);
 	paxos_keys_on_report(&line->to, MEMBER, &late);
 	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, late.key);
+	/* A new session counts from the start. */
+	head.from_session++;
+	head.counter = 0;
+	paxos_keys_on_report(&line->to, MEMBER, &head);
+	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, head.key);
 }
 
 /* Values wait in a device's queue, while all else passes them. */
@@ -466,6 +475,74 @@ static void who_is_overtaken_is_taken(struct kunit *test)
 	head.counter = 1;
 	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
 	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
+}
+
+/* An attacker with the old key has used up the counters of both lanes. */
+static void a_dropped_key_leaves_neither_secrets_nor_windows(struct kunit *test)
+{
+	static const u8 zeros[offsetof(struct paxos_key, window) -
+			      offsetof(struct paxos_key, secret)];
+	struct paxos_hdr bulk = sample, control;
+	struct line *line = test->priv;
+
+	bulk.key = add(&line->from, file);
+	add(&line->to, file);
+	send(line, sample, PIECE);
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
+	paxos_seal(&line->to, &line->frame, &bulk, line->piece, PIECE, line->room);
+	bulk.counter = COUNTERS;
+	control = bulk;
+	control.type = PAXOS_HEARTBEAT;
+	paxos_keys_replayed(&line->to, MEMBER, &bulk);
+	paxos_keys_replayed(&line->to, MEMBER, &control);
+	paxos_keys_use(&line->to, add(&line->to, NULL));
+	paxos_keys_drop(&line->to, bulk.key);
+	KUNIT_EXPECT_EQ(test, memcmp(line->to.key[0].secret, zeros, sizeof(zeros)), 0);
+	KUNIT_EXPECT_EQ(test, line->to.view.own.other_key, PAXOS_KEY_NONE);
+	bulk.key = add(&line->to, other_file);
+	control.key = bulk.key;
+	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &bulk));
+	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &control));
+}
+
+/* The sender may share the memory of a datagram, and change it after the check. */
+static void with_any_key_a_datagram_is_checked_in_a_copy(struct kunit *test)
+{
+	struct line *line = test->priv;
+	u32 step, id;
+
+	add(&line->from, NULL);
+	add(&line->to, NULL);
+	send(line, sample, PIECE);
+	/* No key, a key that is only accepted, and one that is used. */
+	for (step = 0; step < 3; step++) {
+		KUNIT_EXPECT_EQ(test, paxos_unseal(&line->to, &line->datagram, line->sent,
+						   line->length, cluster, line->came),
+				PAXOS_DROPPED_NONE);
+		KUNIT_EXPECT_TRUE(test, line->datagram.frag ==
+				  (step ? line->came : line->sent) + PAXOS_HDR_SIZE);
+		id = add(&line->to, file);
+		paxos_keys_use(&line->to, step ? id : PAXOS_KEY_NONE);
+	}
+}
+
+static void an_answer_to_a_new_host_depends_on_the_whole_nonce(struct kunit *test)
+{
+	struct line *line = test->priv;
+	struct paxos_join_datagram *join = &line->join;
+	u8 *bytes = (u8 *)join;
+	bool authentic;
+
+	add(&line->to, file);
+	memcpy(join->nonce, line->piece, sizeof(join->nonce));
+	paxos_seal_join(&line->to, join);
+	authentic = xchacha20poly1305_decrypt(line->came, bytes + PAXOS_JOIN_HDR_SIZE,
+					      sizeof(join->answer) + PAXOS_TAG_SIZE, bytes,
+					      PAXOS_JOIN_HDR_SIZE, join->nonce,
+					      line->to.key[0].join);
+	KUNIT_EXPECT_TRUE(test, authentic);
+	/* A reflected answer is not a request. */
+	KUNIT_EXPECT_FALSE(test, paxos_unseal_join(&line->to, join));
 }
 
 static struct kunit_case cases[] = {
@@ -486,6 +563,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(what_a_node_says_last_of_its_keys_counts),
 	KUNIT_CASE(a_late_datagram_tells_nothing_of_keys),
 	KUNIT_CASE(who_is_overtaken_is_taken),
+	KUNIT_CASE(a_dropped_key_leaves_neither_secrets_nor_windows),
+	KUNIT_CASE(with_any_key_a_datagram_is_checked_in_a_copy),
+	KUNIT_CASE(an_answer_to_a_new_host_depends_on_the_whole_nonce),
 	{}
 };
 
