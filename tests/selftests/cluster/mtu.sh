@@ -79,6 +79,19 @@ sends() { # datagrams
 		[ $(($(count_of 3 sent) - before)) -le $(($1 * 10)) ]
 }
 
+# shellcheck disable=SC2016 # an awk program
+udp_sends() {
+	at 3 awk '/^Udp: [0-9]/ { n += $5 } /^Udp6OutDatagrams/ { n += $2 } END { print n }' \
+		/proc/net/snmp /proc/net/snmp6
+}
+
+# UDP counts a send with segmentation offload once.
+sends_in_bursts() {
+	local datagrams calls
+	datagrams=$(count_of 3 sent) && calls=$(udp_sends) && sends 27 &&
+		((2 * ($(udp_sends) - calls) < $(count_of 3 sent) - datagrams))
+}
+
 all_learnt() { same_logs 3 && logs_hold /tmp/all 3; }
 
 led_from_before() { [ "$(leader 1)" != 3 ] || px 1 -t 20 leader transfer kv 1; }
@@ -95,7 +108,7 @@ over() { # family
 		ok "values of 1 to 32768 bytes get over a path of $mtu" carries "$mtu"
 		case $mtu in
 		9000) ok "in datagrams that fill it" comes_true 20 sends 9 ;;
-		1500) ok "in datagrams that fill it" comes_true 20 sends 27 ;;
+		1500) ok "in datagrams that fill it, in bursts" comes_true 20 sends_in_bursts ;;
 		esac
 	done
 	ok "everybody is told" hear_icmp

@@ -25,11 +25,22 @@ unknown_peer_needs_lost_quorum() {
 		is_state 1 no-quorum 'no quorum' && px 1 peer add kv 5 "$(address 5)"
 }
 
+# shellcheck disable=SC2154 # lib.sh sets key_file
+refuses_addresses() {
+	local address
+	for address in 0.0.0.0 224.0.0.1 255.255.255.255 '[::]' '[ff05::1]' '[::ffff:10.1.0.2]'; do
+		refuses 2 'not a unicast address' px 1 peer add kv 2 "$address:7400" || return
+	done
+	refuses 2 'not assigned to this host' px 2 group add kv --device "$(disk_of 2)" \
+		--key-file "$key_file" --listen "$(address 1)"
+}
+
 for family in 6 4; do
 	begin "counters of IPv$family"
 	ok "UDP over IPv$family counts the received datagrams" udp_counts $family
 done
 ok "an unknown peer's address is accepted only without a quorum" unknown_peer_needs_lost_quorum
+ok "unusable addresses are refused" refuses_addresses
 
 # Host 2 reaches host 1 through host 4 or 5.  The route stays valid when one of them dies.
 survives_a_dead_gateway() {

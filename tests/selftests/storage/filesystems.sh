@@ -77,9 +77,9 @@ old_slots_read_back() {
 	is 3000 eval 'paxosctl learn kv --raw | grep -c "^read back"' && lacks 'corrupt|parity' dmesg
 }
 
-# start_with FILE: start a node on the journal, and pass FILE as its backing file.
+# start_with [FILE]: start a node on the journal, and pass FILE as its backing file.
 start_with() {
-	losetup /dev/loop6 $file && ./rawclient add /dev/loop6 exclusive "$1" && sleep 2 &&
+	losetup /dev/loop6 $file && ./rawclient add /dev/loop6 exclusive "$@" && sleep 2 &&
 		paxosctl status raw
 	paxosctl down raw --force
 	losetup -d /dev/loop6
@@ -89,7 +89,8 @@ another_file_is_not_written() {
 	local before
 	paxosctl format /mnt/other.img --cluster new --node 1 --voters 1 --size 16M &&
 		before=$(md5sum </mnt/other.img) && refuses 0 "state ok" start_with /mnt/other.img &&
-		is "$before" md5sum </mnt/other.img
+		is "$before" md5sum </mnt/other.img &&
+		dmesg | grep 'another file; writing to the loop device'
 }
 
 a_copy_is_noticed() {
@@ -200,6 +201,10 @@ ok "old slots read back beside a reader of the file" old_slots_read_back
 ok "e4defrag leaves the file alone" refuses 0 "File has been locked" eval "e4defrag -v $file; true"
 paxosctl down kv >/dev/null
 ok "a wrong backing file is not written" another_file_is_not_written
+ok "a backing file must be a regular file" refuses 0 "an open regular file" start_with /dev/null
+ok "a character device is refused" \
+	refuses 0 "not a block device" ./rawclient add /dev/null exclusive
+ok "a loop device needs no backing file" refuses 0 "state ok" start_with
 ok "a copy as the backing file fails the start, and the journal is unharmed" a_copy_is_noticed
 end_node
 ok "with FUA, a commit to XFS is one write" commits_with WF $with_fua rw xfs -fK
