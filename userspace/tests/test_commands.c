@@ -304,6 +304,14 @@ static void asks(const char *line, const char *request, int status, const char *
 	      line);
 }
 
+/* @line succeeds, and prints exactly @text. */
+static void prints(const char *line, const char *text)
+{
+	int code = run(line);
+
+	holds(!code && !strcmp(printed, text), code, line);
+}
+
 static void test_wrong_lines(void)
 {
 	is_wrong("barrier", "an argument is missing");
@@ -492,6 +500,8 @@ static void test_files(void)
 	holds(code == EXIT_REFUSED && !kernel.requests &&
 	      strstr(printed, "line 3: value is at least 1048576 bytes"), code,
 	      "a file with a long line is refused as a whole");
+	code = propose_file("--lines --file", "", PAXOS_VALUE_MAX);
+	holds(!code && kernel.requests == 1, code, "a line can be as long as a value");
 	code = propose_file("--file", "", 2000000);
 	holds(code == EXIT_REFUSED && strstr(printed, "value is 2000000 bytes"), code,
 	      "a large file is reported with its size");
@@ -1191,6 +1201,18 @@ static void test_claims(void)
 	asks("trim kv 6", "trim kv 6 10000", 0, "warning: claim indexer is at slot 4");
 	tap_ok(!strstr(printed, "backup"), "a trim up to a claim does not warn about it");
 	asks("-j claim set kv late 0", "claim kv late 0 10000", 0, "{\"warning\":");
+	prints("claim set kv late 6", "group kv: claim late keeps the slots after 6\n");
+	strcpy(status->claim[1].name, "paxos_machine");
+	prints("claim list kv",
+	       "claim backup keeps the slots after 6\nclaim paxos_machine marks this host as a server\n");
+	status->kernel = PAXOS_KERNEL_MACHINE;
+	status->peer[0].trim = 6;
+	status->peer[1].trim = 6;
+	prints("-b trim kv 6", "6\n");
+	status->peer[1].trim = 5;
+	asks("trim kv 6", "trim kv 6 10000", 0, "node 3 has not confirmed the trim");
+	status->kernel = 0;
+	status->claims = 0;
 	status->reason_code = PAXOS_REASON_JOURNAL_FILLING;
 	strcpy(status->reason, "the journal is almost full: it will stop accepting new values");
 	fails(ENOSPC, "", "trim kv 6", EXIT_UNHEALTHY, "full until the log is trimmed\n");
@@ -1214,12 +1236,17 @@ static void test_upgrade(void)
 	status->peer[1].version = PAXOS_VERSION_CODE_OF(0, 1, 0);
 	advises("client deduplication");
 	advises("0.1.0");
-	asks("-j status kv", "", 0, "\"waiting_for\":[3]");
+	asks("-j status kv", "", 0, "deliver a value twice\"],\"waiting_for\":[3]");
+	asks("status kv", "", 0, "a value twice\nupgrade: node 3 must first be upgraded");
 	status->peer[1].log_format_max = 3;
 	asks("status kv", "", 0, "paxosctl upgrade finalize kv\n");
 	fails(EPROTONOSUPPORT, "an older module", "upgrade finalize kv", EXIT_REFUSED, "older");
 	kernel.result.error = 0;
 	asks("upgrade finalize kv", "finalize kv 10000", 0, "log format 3 is now in effect");
+	prints("-b upgrade finalize kv", "3\n");
+	status->lineage.known = false;
+	asks("-j status kv", "", 0, "\"upgrade\":null");
+	status->lineage.known = true;
 	status->log_format = 3;
 	asks("-j status kv", "", 0, "\"upgrade\":null");
 }

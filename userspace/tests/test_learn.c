@@ -205,7 +205,7 @@ static bool tail_is(uint64_t values, const char *expected)
 
 static void test_tail(void)
 {
-	delivered = 1000;
+	delivered = 1199;
 	tap_ok(tail_is(2, "600 900 "), "--tail counts values, and omits those that came later");
 	tap_ok(tail_is(3, "300 600 900 ") && tail_is(4, "300 600 900 "), "it stops at the start");
 	tap_ok(follows((struct learn) { .seeks_tail = true, .follow = true, .count = VALUE_EVERY },
