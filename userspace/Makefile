@@ -90,7 +90,7 @@ link_test = $(CC) $(CFLAGS) $(LDFLAGS) -Wl,--allow-multiple-definition -o $@ \
 tests/test_%: tests/test_%.o build/tool.a $(library)
 	$(link_test)
 
-$(addprefix tests/test_,application bench commands learn top up watch): tests/fake_ipc.o
+$(addprefix tests/test_,application bench commands learn log top up watch): tests/fake_ipc.o
 
 # Code that parses untrusted input is tested with sanitizers.
 -include ../tests/kunit/user/sanitize.mk
@@ -145,7 +145,7 @@ build/application-mutant: build/application-mutant.c tests/test_application.o te
 	build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/health -w
 
-build/log-mutant: build/log-mutant.c tests/test_learn.o tests/fake_ipc.o build/tool.a $(library)
+build/log-mutant-%: build/log-mutant.c tests/test_%.o tests/fake_ipc.o build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/log -w
 
 check check-units: selected += $(tests)
