@@ -3,12 +3,14 @@
 #include <kunit/test.h>
 #include <linux/mm.h>
 
+#include "../../../kmod/core/format/record.h"
 #include "activity.h"
 
 #define STATE_MAX	(2 * SM_PART_BYTES)	/* with the writers, that makes three parts */
 #define ENTRIES_MAX	160
 #define LATE_SLOTS	2000
 #define JOURNAL		(16u << 20)
+#define USABLE		(JOURNAL - (3u << 20))
 #define NONCE		0x1122334455667700ull
 
 /* The state is the first byte of each update, as a string. */
@@ -60,6 +62,8 @@ static int save(void *ctx, void *buffer, u64 slot)
 	u32 length = host->size - sizeof(__le32);
 	__le32 crc;
 
+	if (!host->size)
+		return 0;
 	if (host->late)
 		choose(a, host->late);
 	memset(buffer, host->padding, length);
@@ -209,6 +213,15 @@ static const char *restored_from(u64 base)
 	return text_of(b);
 }
 
+static void expect_fault(struct host *host, int error, const char *text)
+{
+	char explanation[128] = "";
+
+	KUNIT_EXPECT_EQ(bench->test, follow(host)->error, error);
+	sm_explain(&host->sm, explanation, sizeof(explanation));
+	KUNIT_EXPECT_STREQ(bench->test, (char *)explanation, text);
+}
+
 /* ---- the format ---- */
 
 static void entries_keep_their_bytes(struct kunit *test)
@@ -245,6 +258,7 @@ static void entries_keep_their_bytes(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, bench->log[6]->length, 19u);
 	KUNIT_EXPECT_EQ(test, memcmp(bench->log[6]->value, more, sizeof(more) - 1), 0);
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xyz");
+	KUNIT_EXPECT_EQ(test, sm_digest((const u8 *)"12345678", 8), 0x157d3c29u);
 }
 
 static void a_foreign_or_newer_log_halts(struct kunit *test)
@@ -253,12 +267,14 @@ static void a_foreign_or_newer_log_halts(struct kunit *test)
 
 	choose(a, entry);
 	entry->value[offsetof(struct sm_header, magic)]++;
-	KUNIT_EXPECT_EQ(test, follow(a)->error, -EMEDIUMTYPE);
+	expect_fault(a, -EMEDIUMTYPE,
+		     "the log belongs to another application (slot 2, error -124)");
 	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "y", 1), -EIO);
 	KUNIT_EXPECT_EQ(test, drain(a), 0);
 	entry->value[offsetof(struct sm_header, magic)]--;
 	entry->value[offsetof(struct sm_header, version)]++;
-	KUNIT_EXPECT_EQ(test, follow(b)->error, -EPROTONOSUPPORT);
+	expect_fault(b, -EPROTONOSUPPORT,
+		     "the log has a newer format; upgrade this host (slot 2, error -93)");
 }
 
 static u32 below(u64 *seed, u32 bound)
@@ -326,6 +342,72 @@ static void the_queue_is_bounded(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sm_submit(shared, "x", 1), -ENOBUFS);
 	KUNIT_EXPECT_EQ(test, follow(a)->acknowledged, 31ull);
 	KUNIT_EXPECT_EQ(test, sm_submit(shared, "x", 1), 0);
+}
+
+static void the_largest_updates_survive_the_end_of_the_ring(struct kunit *test)
+{
+	u32 i;
+
+	for (i = 1; i <= PAXOS_QUEUE_BYTES / PAXOS_UPDATE_MAX + 1; i++) {
+		memset(b->ring, i, PAXOS_UPDATE_MAX);
+		KUNIT_ASSERT_EQ(test, sm_submit(&a->sm.shared, b->ring, PAXOS_UPDATE_MAX), 0);
+		KUNIT_EXPECT_TRUE(test, sm_exchange(&a->sm) && !sm_exchange(&a->sm));
+		KUNIT_ASSERT_EQ(test, drain(a), 1);
+		KUNIT_EXPECT_EQ(test, memcmp(bench->scratch, b->ring, PAXOS_UPDATE_MAX), 0);
+	}
+}
+
+static void only_a_full_batch_follows_four_in_flight(struct kunit *test)
+{
+	u32 i;
+
+	for (i = 0; i < 4; i++)
+		KUNIT_EXPECT_TRUE(test, batch(a, "x"));
+	sm_submit(&a->sm.shared, b->ring, PAXOS_UPDATE_MAX);
+	KUNIT_EXPECT_FALSE(test, proposal(a));
+	sm_submit(&a->sm.shared, b->ring, SM_PART_BYTES - PAXOS_UPDATE_MAX - 4);
+	choose(a, proposal(a));
+	KUNIT_EXPECT_GT(test, bench->log[bench->top]->length, SM_PART_BYTES);
+}
+
+static void an_overtaking_batch_stops_only_its_writer(struct kunit *test)
+{
+	batch(b, "-");
+	batch(a, "x");
+	choose(a, batch(a, "y"));
+	KUNIT_EXPECT_FALSE(test, batch(a, "z"));
+	KUNIT_EXPECT_TRUE(test, batch(b, "-"));
+}
+
+static bool always(struct sm *sm)
+{
+	return true;
+}
+
+static void a_batch_pauses_between_its_updates(struct kunit *test)
+{
+	const struct sm_request *entry = batch(a, "xy");
+
+	a->sm.must_pause = always;
+	pass_slot(&a->sm, entry->value, entry->length);
+	KUNIT_EXPECT_STREQ(test, (char *)a->text, "x");
+	pass_slot(&a->sm, entry->value, entry->length);
+	KUNIT_EXPECT_EQ(test, a->sm.slot, 2ull);
+}
+
+/* It is repeated although a checkpoint has replaced the state meanwhile. */
+static void a_failed_proposal_is_repeated_after_a_pause(struct kunit *test)
+{
+	batch(a, "x");
+	sm_answer(&a->sm, SM_LANE_UPDATES, -ETIMEDOUT, 0, bench->now_ms);
+	choose(b, batch(b, "y"));
+	pass_trim(&a->sm, want_checkpoint() + 1);
+	drain(b);
+	bench->now_ms += SM_RETRY_MS - 1;
+	KUNIT_EXPECT_EQ(test, drain(a), 0);
+	bench->now_ms++;
+	KUNIT_EXPECT_EQ(test, drain(a), 1);
+	KUNIT_EXPECT_STREQ(test, text_of(a), "yx");
 }
 
 static void a_batch_alone_runs_no_callback(struct kunit *test)
@@ -426,7 +508,11 @@ static void a_checkpoint_acknowledges_updates(struct kunit *test)
 
 static void an_evicted_writer_in_doubt_halts(struct kunit *test)
 {
-	KUNIT_EXPECT_EQ(test, restore_after(SM_WRITERS)->error, -ESTALE);
+	restore_after(SM_WRITERS);
+	expect_fault(a, -ESTALE,
+		     "the outcome of its pending updates is unknown; reload the module (slot 67, error -116)");
+	restored_from(2 + SM_WRITERS);
+	KUNIT_EXPECT_EQ(test, follow(b)->error, 0);
 }
 
 /* Host a has update y in doubt when its node moves to host b.  It then returns as a new node. */
@@ -799,6 +885,52 @@ static void other_bytes_with_the_same_crc_begin_again(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, restored_from(b->sm.checkpoints.newest.base), "x");
 }
 
+static void a_repeated_checkpoint_counts_once(struct kunit *test)
+{
+	a->size = 256;
+	want_checkpoint();
+	drain(a);
+	choose(NULL, bench->log[bench->top]);
+	follow(a);
+	KUNIT_EXPECT_EQ(test, a->sm.checkpoints.previous.slot, 0ull);
+}
+
+static void an_empty_state_is_saved_and_restored(struct kunit *test)
+{
+	a->size = 0;
+	choose(a, batch(a, "x"));
+	want_checkpoint();
+	KUNIT_EXPECT_EQ(test, drain(a), 1);
+	restored_from(2);
+	KUNIT_EXPECT_EQ(test, follow(b)->slot, 3ull);
+}
+
+static void a_log_lacks_a_checkpoint_only_at_its_end(struct kunit *test)
+{
+	pass_trim(&b->sm, 3);
+	follow(b);
+	KUNIT_ASSERT_TRUE(test, sm_next(&b->sm, bench->now_ms, &bench->request[1]));
+	sm_answer(&b->sm, SM_LANE_BARRIER, 0, 3, bench->now_ms);
+	expect_fault(b, 0, "");
+	pass_trim(&b->sm, 4);
+	expect_fault(b, -ENODATA, "the log is trimmed, and has no checkpoint of this module");
+	b->view.commit = 4;
+	expect_fault(b, 0, "");
+}
+
+/* A salvage may discard the slots that are not applied. */
+static void a_restart_keeps_only_an_applied_checkpoint(struct kunit *test)
+{
+	take_over();
+	detach(&b->sm);
+	KUNIT_EXPECT_EQ(test, b->sm.checkpoints.newest.base, 2ull);
+	pass_trim(&a->sm, 3);
+	while (sm_is_restoring(&a->sm))
+		pass_slot(&a->sm, bench->log[a->sm.next]->value, bench->log[a->sm.next]->length);
+	detach(&a->sm);
+	KUNIT_EXPECT_EQ(test, a->sm.checkpoints.newest.slot, 0ull);
+}
+
 static void a_wrong_digest_prevents_a_restore(struct kunit *test)
 {
 	take_over();
@@ -838,7 +970,10 @@ static void a_full_buffer_is_not_a_full_journal(struct kunit *test)
 	want_checkpoint();
 	a->error = -ENOSPC;
 	KUNIT_EXPECT_EQ(test, drain(a), 0);
-	KUNIT_EXPECT_EQ(test, follow(a)->error, -EOVERFLOW);
+	expect_fault(a, -EOVERFLOW, "cannot write a checkpoint: save() has failed (error -75)");
+	b->sm.ops.state_max--;
+	KUNIT_EXPECT_EQ(test, drain(b), 0);
+	KUNIT_EXPECT_EQ(test, follow(b)->error, -EOVERFLOW);
 }
 
 static void a_failed_save_is_reported_while_it_matters(struct kunit *test)
@@ -847,6 +982,10 @@ static void a_failed_save_is_reported_while_it_matters(struct kunit *test)
 	a->error = -ENOMEM;
 	drain(a);
 	KUNIT_EXPECT_EQ(test, follow(a)->error, -ENOMEM);
+	KUNIT_EXPECT_TRUE(test, follow(a)->phase == PAXOS_MACHINE_READY);
+	a->view.member[1].used = USABLE / 2;
+	KUNIT_EXPECT_TRUE(test, follow(a)->phase == PAXOS_MACHINE_STALE);
+	a->view.member[1].used = 0;
 	a->view.member[1].needs = 0;
 	drain(a);
 	KUNIT_EXPECT_EQ(test, follow(a)->error, 0);
@@ -865,7 +1004,8 @@ static void a_large_checkpoint_halts_only_a_restore(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
 	b->view.requested = bench->top;
 	KUNIT_EXPECT_EQ(test, drain(b), 1);
-	KUNIT_EXPECT_EQ(test, follow(b)->error, -EOVERFLOW);
+	b->view.member[0].trim = base;
+	expect_fault(b, -EOVERFLOW, "a checkpoint exceeds state_max, so a reload could fail");
 	b->view.durable = bench->top;
 	follow(b);
 	b->view.member[0].trim = sm_trim_point(&b->sm);
@@ -874,6 +1014,8 @@ static void a_large_checkpoint_halts_only_a_restore(struct kunit *test)
 	b->sm.ops.state_max = 256;
 	pass_trim(&b->sm, base + 1);
 	KUNIT_EXPECT_TRUE(test, follow(b)->phase == PAXOS_MACHINE_HALTED);
+	expect_fault(b, -EOVERFLOW,
+		     "the checkpoint to restore exceeds state_max (slot 3, error -75)");
 }
 
 /* ---- readiness ---- */
@@ -890,6 +1032,9 @@ static void an_outage_needs_a_new_barrier(struct kunit *test)
 
 	KUNIT_EXPECT_TRUE(test, is_ready(a));
 	a->view.serves = false;
+	want_checkpoint();
+	KUNIT_EXPECT_EQ(test, drain(a), 0);
+	a->view.member[1].needs = 0;
 	KUNIT_EXPECT_FALSE(test, is_ready(a));
 	a->view.serves = true;
 	follow(a);
@@ -914,6 +1059,70 @@ static int changes_at(u32 lag_ms)
 		ready = is_ready(a);
 	}
 	return changes;
+}
+
+static void a_failed_or_detached_barrier_does_not_count(struct kunit *test)
+{
+	struct sm_request *request = &bench->request[ENTRIES_MAX - 1];
+
+	follow(a);
+	KUNIT_ASSERT_TRUE(test, sm_next(&a->sm, bench->now_ms, request));
+	sm_answer(&a->sm, request->lane, -ETIMEDOUT, 0, bench->now_ms);
+	KUNIT_EXPECT_FALSE(test, is_ready(a));
+	bench->now_ms += SM_RETRY_MS;
+	KUNIT_ASSERT_TRUE(test, sm_next(&a->sm, bench->now_ms, request));
+	sm_answer(&a->sm, request->lane, 0, bench->top + 1, bench->now_ms);
+	detach(&a->sm);
+	KUNIT_EXPECT_FALSE(test, sm_next(&a->sm, bench->now_ms, request));
+	KUNIT_EXPECT_TRUE(test, is_ready(a));
+}
+
+static bool serves(u8 state, u16 leader, u16 reason, bool basic)
+{
+	static struct paxos_view node;
+
+	node.state = state;
+	node.leader = leader;
+	node.reason_code = reason;
+	sm_view_init(&a->view, &node, basic);
+	return a->view.serves;
+}
+
+static void a_node_serves_with_a_leader_or_in_mode_basic(struct kunit *test)
+{
+	KUNIT_EXPECT_TRUE(test, serves(PAXOS_STATE_OK, 2, 0, false));
+	KUNIT_EXPECT_TRUE(test, serves(PAXOS_STATE_OK, 0, 0, true));
+	KUNIT_EXPECT_TRUE(test, serves(PAXOS_STATE_OK, 0, PAXOS_REASON_LEADER_UNREACHABLE, false));
+	KUNIT_EXPECT_FALSE(test, serves(PAXOS_STATE_OK, 0, 0, false));
+	KUNIT_EXPECT_FALSE(test, serves(PAXOS_STATE_STARTING, 2, 0, true));
+}
+
+static void a_view_has_the_members_and_the_peers_that_are_up(struct kunit *test)
+{
+	static const struct paxos_view node = {
+		.commit = 10, .peers = 4, .peer = {
+			{ .node = 5, .member = true, .commit = 30 },
+			{ .node = 6, .up = true, .commit = 20 },
+			{ .node = 7, .self = true },
+			{ .node = 8 },
+			{ .node = 9, .member = true },
+		},
+	};
+	const struct sm_member *member = a->view.member;
+
+	a->view.requested = 1;
+	sm_view_init(&a->view, &node, false);
+	KUNIT_EXPECT_TRUE(test, a->view.members == 3 && a->view.commit == 20);
+	KUNIT_EXPECT_TRUE(test, !a->view.requested && !member[0].needs);
+	KUNIT_EXPECT_TRUE(test, member[0].node == 7 && member[0].up && member[0].listed);
+	KUNIT_EXPECT_TRUE(test, member[1].node == 5 && !member[1].up && member[1].listed);
+	KUNIT_EXPECT_TRUE(test, member[2].node == 6 && member[2].up && !member[2].listed);
+
+	/* Only the members that are up must confirm a trim. */
+	a->view.member[3] = member[0];
+	a->view.member[0].trim = 4;
+	KUNIT_EXPECT_TRUE(test, sm_all_have_trimmed(&a->view, 4));
+	KUNIT_EXPECT_FALSE(test, sm_all_have_trimmed(&a->view, 5));
 }
 
 static void readiness_follows_the_lag_in_time(struct kunit *test)
@@ -963,6 +1172,77 @@ static void a_leader_follows_trims_before_updates_stop(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, sm_must_follow(&a->view));
 }
 
+static void scarce_space_makes_any_node_follow_durable_trims(struct kunit *test)
+{
+	struct sm_checkpoint awaited = {};
+
+	a->view.scarce = true;
+	a->view.commit = 20;
+	a->view.durable = 10;
+	a->view.member[2].trim = 5;
+	KUNIT_EXPECT_TRUE(test, sm_must_follow(&a->view));
+	a->view.member[1].trim = 11;
+	KUNIT_EXPECT_EQ(test, sm_follow_trims(&awaited, &a->view), 0ull);
+	a->view.member[1].trim = 10;
+	KUNIT_EXPECT_EQ(test, sm_follow_trims(&awaited, &a->view), 10ull);
+}
+
+/* The table under "Space" in kmod/machine/README.md.  Each threshold is missed by @less bytes. */
+static void check_thresholds(u32 less)
+{
+	struct sm_member *self = a->view.member;
+	struct sm *sm = &a->sm;
+
+	a->view.durable = bench->top;
+	self->trim = 0;
+	self->used = USABLE / 4 - less;
+	follow(a);
+	KUNIT_EXPECT_EQ(bench->test, sm_trim_point(sm), less ? 0ull : 2ull);
+	self->trim = 2;
+	self->used = USABLE / 8 * 3 - less;
+	follow(a);
+	KUNIT_EXPECT_EQ(bench->test, sm_space_needs_checkpoint(sm), (bool)!less);
+	KUNIT_EXPECT_EQ(bench->test, sm_must_follow(&a->view), (bool)!less);
+	self->used = JOURNAL - PAXOS_RING_LOW - sm_cost(0) + less;
+	follow(a);
+	KUNIT_EXPECT_EQ(bench->test, sm_space_fits(sm, 0), (bool)!less);
+}
+
+static void the_thresholds_are_exact(struct kunit *test)
+{
+	take_over();
+	a->view.member[1].needs = 0;
+	check_thresholds(1);
+	check_thresholds(0);
+}
+
+static bool has_space(void)
+{
+	follow(a);
+	return sm_space_for_updates(&a->sm);
+}
+
+static void a_peer_counts_while_it_is_up_and_has_trimmed_or_leads(struct kunit *test)
+{
+	struct sm_member *peer = &a->view.member[1];
+
+	peer->used = USABLE / 2;
+	a->view.member[2] = *peer;
+	KUNIT_EXPECT_FALSE(test, has_space());
+	a->view.member[0].trim = 1;
+	a->view.member[2].trim = 1;
+	KUNIT_EXPECT_TRUE(test, has_space());
+	a->view.leader = peer->node;
+	KUNIT_EXPECT_FALSE(test, has_space());
+	peer->up = false;
+	peer->runs = true;
+	KUNIT_EXPECT_TRUE(test, has_space());
+	/* Nor does its turn delay a checkpoint. */
+	a->view.requested = 2;
+	choose(NULL, &noop);
+	KUNIT_EXPECT_EQ(test, drain(a), 3);
+}
+
 static void updates_wait_for_the_trim(struct kunit *test)
 {
 	a->sm.cost = JOURNAL / 2;
@@ -970,6 +1250,13 @@ static void updates_wait_for_the_trim(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, batch(a, "x"));
 	a->view.member[0].trim = a->sm.checkpoints.newest.base;
 	KUNIT_EXPECT_EQ(test, drain(a), 1);
+	/* A trim to the previous checkpoint frees space too. */
+	a->sm.cost += JOURNAL / 2;
+	KUNIT_EXPECT_EQ(test, drain(a), 3);
+	want_checkpoint();
+	KUNIT_EXPECT_EQ(test, drain(a), 3);
+	a->view.member[0].trim = a->sm.checkpoints.previous.base;
+	KUNIT_EXPECT_TRUE(test, batch(a, "y"));
 }
 
 static void mode_basic_proposes_one_entry_at_a_time(struct kunit *test)
@@ -994,6 +1281,9 @@ static void a_full_node_skips_to_a_later_trim_point(struct kunit *test)
 	sm_view_init(&a->view, &node, false);
 	a->view.member[1].trim = 10;
 	KUNIT_EXPECT_EQ(test, sm_skip_point(&a->view, 0), 0ull);
+	a->view.member[1].trim = 11;
+	a->view.member[2] = (struct sm_member) { .up = true, .trim = 30 };
+	KUNIT_EXPECT_EQ(test, sm_skip_point(&a->view, 0), 11ull);
 	a->view.member[1].trim = 20;
 	KUNIT_EXPECT_EQ(test, sm_skip_point(&a->view, 0), 20ull);
 }
@@ -1005,6 +1295,11 @@ static void a_small_journal_blocks_only_a_majority(struct kunit *test)
 	a->view.member[1].size--;
 	KUNIT_EXPECT_EQ(test, follow(a)->state_limit, STATE_MAX - 1);
 	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "x", 1), -EFBIG);
+	expect_fault(a, -EFBIG,
+		     "the journal of node 999 is too small; the state needs 5 MiB; updates fail");
+	a->view.member[a->view.members++] = b->view.member[0];
+	expect_fault(a, -EFBIG, "the journal of node 999 is too small; the state needs 5 MiB");
+	a->view.members--;
 	a->view.member[1].voter = false;
 	KUNIT_EXPECT_EQ(test, follow(a)->error, -EFBIG);
 	KUNIT_EXPECT_TRUE(test, batch(a, "x"));
@@ -1036,6 +1331,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_foreign_or_newer_log_halts),
 	KUNIT_CASE(damaged_entries_are_safe),
 	KUNIT_CASE(the_queue_is_bounded),
+	KUNIT_CASE(the_largest_updates_survive_the_end_of_the_ring),
+	KUNIT_CASE(only_a_full_batch_follows_four_in_flight),
+	KUNIT_CASE(an_overtaking_batch_stops_only_its_writer),
+	KUNIT_CASE(a_batch_pauses_between_its_updates),
+	KUNIT_CASE(a_failed_proposal_is_repeated_after_a_pause),
 	KUNIT_CASE(a_batch_alone_runs_no_callback),
 	KUNIT_CASE(reordered_and_repeated_batches_are_skipped),
 	KUNIT_CASE(a_closed_machine_cannot_overtake_its_successor),
@@ -1062,6 +1362,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_salvage_may_drop_the_compared_part),
 	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
+	KUNIT_CASE(a_repeated_checkpoint_counts_once),
+	KUNIT_CASE(an_empty_state_is_saved_and_restored),
+	KUNIT_CASE(a_log_lacks_a_checkpoint_only_at_its_end),
+	KUNIT_CASE(a_restart_keeps_only_an_applied_checkpoint),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
 	KUNIT_CASE(only_one_of_two_writers_continues),
 	KUNIT_CASE(a_slow_save_supersedes_no_other_writer),
@@ -1069,9 +1373,15 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_failed_save_is_reported_while_it_matters),
 	KUNIT_CASE(a_large_checkpoint_halts_only_a_restore),
 	KUNIT_CASE(an_outage_needs_a_new_barrier),
+	KUNIT_CASE(a_failed_or_detached_barrier_does_not_count),
+	KUNIT_CASE(a_node_serves_with_a_leader_or_in_mode_basic),
+	KUNIT_CASE(a_view_has_the_members_and_the_peers_that_are_up),
 	KUNIT_CASE(readiness_follows_the_lag_in_time),
 	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
 	KUNIT_CASE(a_leader_follows_trims_before_updates_stop),
+	KUNIT_CASE(scarce_space_makes_any_node_follow_durable_trims),
+	KUNIT_CASE(the_thresholds_are_exact),
+	KUNIT_CASE(a_peer_counts_while_it_is_up_and_has_trimmed_or_leads),
 	KUNIT_CASE(updates_wait_for_the_trim),
 	KUNIT_CASE(mode_basic_proposes_one_entry_at_a_time),
 	KUNIT_CASE(a_full_node_skips_to_a_later_trim_point),

@@ -11,7 +11,7 @@
 
 static const struct lock_view leader = { .leads = true, .up_count = 2, .up = { 1, 2 } };
 static const struct lock_view follower = { .up_count = 2, .up = { 1, 2 } };
-static const struct lock_view alone = { .up_count = 1, .up = { 1 } };
+static const struct lock_view alone = { .up_count = 1, .up = { 1, 2 } };
 
 static struct direct d;
 static struct lock_machine *const m = &d.machine;
@@ -197,8 +197,13 @@ static void malformed_entries_are_invalid(void)
 	static const u8 damage[][2] = {
 		{ 0, 0 }, { 4, 0 }, { 5, 0 }, { 5, 7 }, { 51, 1 }, { 56, ' ' }, { 111, 'x' },
 	};
+	struct lock_request longest = remote(1);
 	size_t length, i;
 
+	for (i = 0; i < 2; i++) {
+		longest.term_ms = 2 * PAXOS_LOCK_TIME_MAX_MS + i;
+		expect(is_invalid(encode(LOCK_ACQUIRE, 0, &longest, 1)) == i);
+	}
 	for (i = 0; i < ARRAY_SIZE(damage); i++) {
 		length = encode(LOCK_ACQUIRE, 0, &golden_request, 1);
 		value[damage[i][0]] = damage[i][1];
@@ -256,6 +261,21 @@ static void a_newer_entry_halts_the_machine(void)
 	expect(is_inert() && holder.state == PAXOS_LOCK_FENCED);
 }
 
+static void an_unreadable_log_ends_the_renewals(void)
+{
+	struct paxos_machine_info info = { .error = -EIO, .slot = 1 };
+	struct lock_claim claim;
+	u64 deadline;
+
+	begin();
+	enqueue(&claim);
+	deadline = claim.deadline;
+	lock_follow(m, &info, d.now);
+	d.now += LOCK_RENEW_MS;
+	barrier();
+	expect(m->halted == PAXOS_LOCK_STOPPED && claim.deadline == deadline);
+}
+
 static void a_foreign_log_is_never_written_or_trimmed(void)
 {
 	struct lock_claim claim;
@@ -291,7 +311,7 @@ static void a_full_table_refuses_a_request(void)
 	u32 i;
 
 	begin();
-	for (i = 0; i < LOCK_REQUESTS; i++)
+	for (i = 0; i <= LOCK_REQUESTS; i++)
 		command(LOCK_ACQUIRE, remote(i));
 	enqueue(&claims[0]);
 	expect(claims[0].state == PAXOS_LOCK_FULL && m->count == LOCK_REQUESTS);
@@ -304,6 +324,83 @@ static void a_full_table_refuses_a_request(void)
 		expect(add(&claims[i]) == (i < LOCK_REQUESTS));
 	step(&follower);
 	expect(out.commands == LOCK_COMMANDS);
+	while (step(&follower))
+		;
+	expect(m->submitted == LOCK_CONGESTED);
+}
+
+/* Would a barrier now wake the pollers? */
+static bool barrier_is_announced(void)
+{
+	u64 changes = m->changes;
+
+	barrier();
+	return m->changes != changes;
+}
+
+static void a_claim_passes_through_its_states(void)
+{
+	struct lock_request note = remote(2);
+	struct lock_claim claim;
+
+	begin();
+	note.term_ms = LOCK_TERM_NOTE;
+	command(LOCK_ACQUIRE, note);
+	command(LOCK_ACQUIRE, remote(1));
+	enqueue(&claim);
+	expect(claim.state == PAXOS_LOCK_QUEUED && !claim.turn.offered && !barrier_is_announced());
+	d.now += LEASE_MS;
+	step(&follower);
+	expect(out.barrier);
+	command(LOCK_RELEASE, remote(1));
+	expect(claim.state == PAXOS_LOCK_PENDING);
+	expect(barrier_is_announced() && !barrier_is_announced());
+	lock_collect(m, &claim, d.now);
+	barrier();
+	lock_collect(m, &claim, d.now);
+	expect(claim.state == PAXOS_LOCK_HELD && m->counters.grants == 1);
+	expect(!m->counters.renewal_gap_max_ms);
+	lock_remove(m, &claim);
+	expect(claim.state == PAXOS_LOCK_RELEASED);
+}
+
+static void an_evicted_waiter_queues_again_and_a_holder_is_fenced(void)
+{
+	struct lock_claim claim[2];
+	struct lock_request request;
+	int i;
+
+	begin();
+	enqueue(&claim[0]);
+	enqueue(&claim[1]);
+	for (i = 1; i >= 0; i--) {
+		request = claim[i].request;
+		command(LOCK_CHALLENGE, request);
+		request.challenge = slot;
+		command(LOCK_EVICT, request);
+	}
+	expect(claim[0].state == PAXOS_LOCK_FENCED && claim[0].deadline == d.now);
+	expect(claim[1].state == PAXOS_LOCK_PENDING && step(&follower) == LOCK_ACQUIRE);
+	lock_remove(m, &claim[0]);
+	lock_remove(m, &claim[1]);
+	expect(claim[0].state == PAXOS_LOCK_FENCED && claim[1].state == PAXOS_LOCK_RELEASED);
+}
+
+static void a_barrier_may_take_half_of_the_longest_lease(void)
+{
+	static const u32 limits[][2] = {
+		{ 500, LOCK_RETRY_MS }, { 5000, 2500 }, { 60000, LOCK_BARRIER_MAX_MS },
+	};
+	struct lock_claim claim[ARRAY_SIZE(limits)];
+	u32 i;
+
+	begin();
+	for (i = 0; i < ARRAY_SIZE(limits); i++) {
+		add(&claim[i]);
+		claim[i].lease_ms = limits[i][0];
+		step(&follower);
+		expect(out.barrier_ms == limits[i][1]);
+	}
 }
 
 static void a_nonblocking_request_does_not_wait(void)
@@ -346,6 +443,18 @@ static void a_lease_counts_from_the_start_of_its_barrier(void)
 	d.now = began + 500;
 	lock_barrier_done(m, began, slot, d.now);
 	expect(claim.state == PAXOS_LOCK_HELD && claim.deadline == began + LEASE_MS);
+	expect(m->counters.renewal_gap_max_ms == 1500);
+
+	/* A barrier counts once its slot is applied, and no other is started before that. */
+	lock_barrier_done(m, d.now, slot + 1, d.now);
+	d.now += LOCK_RENEW_MS;
+	step(&leader);
+	expect(!out.barrier && claim.deadline == began + LEASE_MS);
+	apply(NULL, 0);
+	expect(claim.deadline == began + 500 + LEASE_MS);
+	d.now += 2000;
+	step(&leader);
+	expect(m->counters.renewal_gap_max_ms == 1500);
 }
 
 static bool renews_after(u32 ms)
@@ -433,6 +542,20 @@ static void an_eviction_applies_only_to_its_own_challenge(void)
 	expect(m->count == 0);
 }
 
+static void an_eviction_waits_for_five_quarters_of_the_term(void)
+{
+	begin();
+	command(LOCK_ACQUIRE, remote(1));
+	command(LOCK_CHALLENGE, remote(1));
+	barrier();
+	d.now += TERM_MS / 4 * 5;
+	/* A second challenge does not restart that time. */
+	command(LOCK_CHALLENGE, remote(1));
+	expect(step(&follower) == LOCK_NONE && m->counters.challenges == 1);
+	d.now++;
+	expect(step(&follower) == LOCK_EVICT);
+}
+
 static void a_request_of_an_earlier_attach_is_not_inherited(void)
 {
 	struct lock_claim old, new;
@@ -458,6 +581,15 @@ static void a_waiter_audits_a_holder_that_looks_healthy(void)
 	expect(step(&leader) == LOCK_NONE);
 	d.now++;
 	expect(step(&follower) == LOCK_CHALLENGE);
+
+	begin();
+	command(LOCK_ACQUIRE, remote(1));
+	add(&claim);
+	claim.request.name[0] = 'b';
+	command(LOCK_ACQUIRE, claim.request);
+	barrier();
+	d.now += LOCK_AUDIT_MS;
+	expect(step(&follower) == LOCK_NONE);
 }
 
 static void a_follower_takes_over_duties_that_are_overdue(void)
@@ -536,6 +668,10 @@ static void a_slow_waiter_steps_aside_until_its_barriers_are_fast(void)
 	barrier();
 	lock_collect(m, &claim, d.now);
 	expect(step(&follower) == LOCK_ACQUIRE);
+	/* Its process has asked in time, so the next turn is no longer. */
+	d.now += LEASE_MS;
+	command(LOCK_ACQUIRE, claim.request);
+	miss_turn(&claim, LEASE_MS, LEASE_MS / 4, true);
 }
 
 static void a_stopped_waiter_steps_aside_and_gets_a_longer_turn(void)
@@ -670,6 +806,10 @@ static void a_restore_needs_a_checkpoint_that_reaches_the_log(void)
 	direct_trimmed(&d, 11);
 	expect(!checkpoint(9, remote(1)) && !checkpoint(slot + 1, remote(1)) && is_inert());
 	expect(checkpoint(10, remote(1)) && m->slot == 10 && m->count == 1 && !m->restoring);
+	memset(d.buffer, 0xff, sizeof(d.buffer));
+	expect(lock_save(m, d.buffer, 10) == LOCK_ENTRY_SIZE(1));
+	expect(!memcmp(d.buffer, value, LOCK_ENTRY_SIZE(1)));
+	expect(d.buffer[LOCK_ENTRY_SIZE(1)] == 0xff);
 }
 
 static void a_checkpoint_cannot_give_a_claim_two_rows(void)
@@ -711,8 +851,12 @@ int main(void)
 	RUN(malformed_entries_are_invalid);
 	RUN(names_are_printable_and_padded);
 	RUN(a_newer_entry_halts_the_machine);
+	RUN(an_unreadable_log_ends_the_renewals);
 	RUN(a_foreign_log_is_never_written_or_trimmed);
 	RUN(a_full_table_refuses_a_request);
+	RUN(a_claim_passes_through_its_states);
+	RUN(an_evicted_waiter_queues_again_and_a_holder_is_fenced);
+	RUN(a_barrier_may_take_half_of_the_longest_lease);
 	RUN(a_nonblocking_request_does_not_wait);
 	RUN(a_held_lock_writes_nothing);
 	RUN(a_lease_counts_from_the_start_of_its_barrier);
@@ -721,6 +865,7 @@ int main(void)
 	RUN(no_lock_has_the_term_of_a_note);
 	RUN(an_expired_lease_is_not_revived);
 	RUN(an_eviction_applies_only_to_its_own_challenge);
+	RUN(an_eviction_waits_for_five_quarters_of_the_term);
 	RUN(a_request_of_an_earlier_attach_is_not_inherited);
 	RUN(a_waiter_audits_a_holder_that_looks_healthy);
 	RUN(a_follower_takes_over_duties_that_are_overdue);
