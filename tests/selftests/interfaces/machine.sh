@@ -60,6 +60,20 @@ ready_after_partition() {
 	tc qdisc del dev v3 root && return $status
 }
 
+# The log has a slot for each of the 15 batches above.
+replays_in_series() {
+	tell_table 2 reload 0 && synced 2 60000 && table 2 && (($(table_field 2 changes) < 10))
+}
+
+# A round needs a few milliseconds, unless it waits for a heartbeat.  The delay makes
+# the reader sleep.
+waits_for_no_timer() {
+	local began took
+	netem 1 delay 1ms && began=${EPOCHREALTIME/./} && tell_table 1 ping 10 &&
+		took=$((${EPOCHREALTIME/./} - began))
+	netem 1 off && echo "$took us" && ((took > 0 && took < 200000))
+}
+
 # The batch takes host 3 more than 20 s.
 lags_in_a_batch() {
 	synced 3 60000 && tell_table 3 slow 20 && updated 1 1000 1000 && sleep 3 &&
@@ -111,6 +125,7 @@ foreign_log() {
 }
 
 ok "updates wait for the group in a bounded queue" queues_without_group
+ok "an open with invalid arguments fails with the documented errors" tell_table 1 open
 ok "processes cannot propose" refuses 2 reserved px 1 propose kv x
 ok "nor can another module" refuses 1 'not permitted' at 1 insmod /paxos_tail.ko group=kv
 ok "it reports a missing group" refuses 19 'No such device' at 1 insmod /paxos_tail.ko group=x
@@ -121,6 +136,8 @@ ok "the table survives a restart of everything" survives_reboot
 ok "rmmod takes less than a second under traffic, in a partition" unloads_in_partition
 ok "a namespace exits under load" namespace_exits
 ok "after a partition, a table is ready only when it has caught up" ready_after_partition
+ok "a replay reports one change for a series of slots" replays_in_series
+ok "updates and reads wait for no timer" waits_for_no_timer
 ok "a table that lags is not ready, and keeps reporting" lags_in_a_batch
 ok "rmmod does not wait for the rest of its batch" unloads_quickly
 ok "a requested checkpoint takes a new format back" eval 'tries_version 8 && rolls_back 22'

@@ -29,6 +29,7 @@ struct table {
 	uint extra;		/* bytes that this version's format adds to a saved state */
 	uint apply_ms;
 	uint lapses;		/* how often the machine has ceased to be ready */
+	uint changes;		/* calls of changed() */
 	bool ready;
 };
 
@@ -73,6 +74,7 @@ static void changed(void *ctx, const struct paxos_machine_info *info)
 	struct table *table = ctx;
 
 	WRITE_ONCE(table->lapses, table->lapses + (table->ready && !ready));
+	WRITE_ONCE(table->changes, table->changes + 1);
 	table->ready = ready;
 }
 

@@ -5,7 +5,9 @@
  * number must not be used again after the module was reloaded.
  *
  * "slow MS" makes each apply() sleep.  "reload EXTRA" stands for loading another version on one
- * host, and must not overlap another access to the file.
+ * host, and must not overlap another access to the file.  "ping COUNT" continues the last writer
+ * with updates that each wait for the one before and for a read.  "open" checks the errors of
+ * paxos_machine_open().
  */
 #include <linux/jhash.h>
 #include <linux/proc_fs.h>
@@ -32,15 +34,20 @@ struct load {
 
 static unsigned int load_id;
 
+static int submit_next(struct load *load)
+{
+	load->update.serial = load->submitted + 1;
+	load->update.key = jhash_1word(load->submitted, load->update.writer);
+	return paxos_machine_submit(load->table.machine, &load->update, load->bytes);
+}
+
 static enum hrtimer_restart tick(struct hrtimer *timer)
 {
 	struct load *load = container_of(timer, struct load, timer);
 	uint i;
 
 	for (i = 0; i < load->per_tick && load->left; i++, load->left--, load->submitted++) {
-		load->update.serial = load->submitted + 1;
-		load->update.key = jhash_1word(load->submitted, load->update.writer);
-		load->error = paxos_machine_submit(load->table.machine, &load->update, load->bytes);
+		load->error = submit_next(load);
 		load->refused += !!load->error;
 		if (load->error)
 			break;
@@ -65,7 +72,8 @@ static int show(struct seq_file *file, void *unused)
 	seq_printf(file, " acknowledged=%llu pending=%llu refused=%llu refusal=%d",
 		   info.acknowledged, load->left + load->submitted - info.acknowledged,
 		   load->refused, load->error);
-	seq_printf(file, " lapses=%u", READ_ONCE(load->table.lapses));
+	seq_printf(file, " lapses=%u changes=%u", READ_ONCE(load->table.lapses),
+		   READ_ONCE(load->table.changes));
 	for (i = 0; i < ARRAY_SIZE(state->serial); i++)
 		if (state->serial[i])
 			seq_printf(file, " w%u=%llu", i, state->serial[i]);
@@ -86,10 +94,68 @@ static int reload(struct load *load, struct net *net, uint extra)
 	return machine_open(table, net);
 }
 
+/* Each update is polled for, because paxos_machine_sync() would wake the machine. */
+static int ping(struct load *load, uint count)
+{
+	unsigned long end = jiffies + 60 * HZ;
+	struct paxos_machine_info info;
+	int err = 0;
+
+	while (count-- && !err) {
+		err = submit_next(load);
+		load->submitted += !err;
+		do {
+			usleep_range(500, 600);
+			paxos_machine_info(load->table.machine, &info);
+		} while (info.acknowledged < load->submitted && time_before(jiffies, end));
+		err = err ?: paxos_machine_sync(load->table.machine, 0);
+	}
+	return err;
+}
+
+static int parse_nothing(const void *value, size_t length, u64 *slot)
+{
+	return -EINVAL;
+}
+
+static int try_open(struct net *net, const char *group, const struct paxos_machine_ops *ops)
+{
+	struct paxos_machine *machine = paxos_machine_open(net, group, ops, NULL);
+
+	paxos_machine_close(machine);
+	return PTR_ERR_OR_ZERO(machine);
+}
+
+/* Group "kv" has a machine, and group "other" does not exist. */
+static bool open_checks_arguments(struct net *net)
+{
+	static const struct {
+		int result;
+		struct paxos_machine_ops ops;
+	} cases[] = {
+		{ -EINVAL, { NULL, 1, apply, save, restore } },
+		{ -EINVAL, { "t", 0, apply, save, restore } },
+		{ -EINVAL, { "t", 1, NULL, save, restore } },
+		{ -EINVAL, { "t", 1, apply, NULL, restore } },
+		{ -EINVAL, { "t", 1, apply, save, NULL } },
+		{ -EFBIG, { "t", PAXOS_STATE_BYTES_MAX + 1, apply, save, restore } },
+		{ -EFBIG, { "t", 32733, apply, save, restore, NULL, parse_nothing } },
+		{ -EBUSY, { "t", 32732, apply, save, restore, NULL, parse_nothing } },
+	};
+	static const struct paxos_machine_ops valid = { "t", 1, apply, save, restore };
+	uint i;
+
+	for (i = 0; i < ARRAY_SIZE(cases); i++)
+		if (try_open(net, "kv", &cases[i].ops) != cases[i].result)
+			return false;
+	return try_open(NULL, "kv", &valid) == -EINVAL && try_open(net, NULL, &valid) == -EINVAL &&
+	       try_open(net, "k/v", &valid) == -EINVAL && !try_open(net, "other", &valid);
+}
+
 static int control(struct file *file, char *text, size_t length)
 {
 	struct load *load = net_generic(seq_file_single_net(file->private_data), load_id);
-	uint ms, extra;
+	uint ms, extra, count;
 
 	if (IS_ERR(load->table.machine))
 		return PTR_ERR(load->table.machine);
@@ -99,7 +165,11 @@ static int control(struct file *file, char *text, size_t length)
 	}
 	if (sscanf(text, "sync %u", &ms) == 1)
 		return paxos_machine_sync(load->table.machine, msecs_to_jiffies(ms));
+	if (!strncmp(text, "open", 4))
+		return open_checks_arguments(seq_file_single_net(file->private_data)) ? 0 : -EPROTO;
 	hrtimer_cancel(&load->timer);
+	if (sscanf(text, "ping %u", &count) == 1)
+		return ping(load, count);
 	if (sscanf(text, "reload %u", &extra) == 1)
 		return reload(load, seq_file_single_net(file->private_data), extra);
 	if (sscanf(text, "%hhu %u %u %u", &load->update.writer, &load->left, &load->per_tick,
