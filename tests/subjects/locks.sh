@@ -8,6 +8,9 @@ lock_files+=" locks-holders locks-calls locks-expiry locks-address locks-fastest
 
 part check quick 44 - "Hand-overs, fencing, permissions, ioctls and checkpoints." \
 	in_guest stock full 900 locks-quick --virtual-time
+part ci scenarios 40 - "Escapes, overdue holders, removals, namespaces, wake-ups and leaks." \
+	in_guest stock full 900 "locks-ci slabs" --virtual-time \
+	--append "slub_debug=FZPU,kmalloc-cg-*,kmalloc-64,skbuff_head_cache"
 part release long 540 - "All scenarios in one guest, and the run time of the expiry timer." \
 	in_guest stock "$(sized full long)" 14400 "$lock_files" --virtual-time --memory "$(sized 2048 6144)"
 part release faults 200 - "One host serves an address, whichever process is killed, stopped or blocked." \

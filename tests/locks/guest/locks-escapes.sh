@@ -141,19 +141,20 @@ quick_scenario "a holder that was moved out of its cgroup is killed before the n
 scenario "it keeps the lock until it exits" moved_holder_hands_over
 scenario "with -F, a holder that moves itself and forks in a loop is killed" fork_loop_outside
 scenario "so is a daemon that leaves later, without a wrapper or a cgroup" daemon_leaves_later
-scenario "so is a child that was created in another cgroup" created_outside
-scenario "the release waits until an escaped process has closed its files" release_awaits_the_exit
-scenario "an outer lock covers what escapes from an inner one" outer_lock_is_fenced
-scenario "an inner lock does not cover the outer command" inner_lock_is_fenced
-scenario "a withdrawn inner request leaves the outer lock in force" withdrawn_inner_request
-scenario "a process that reuses the pid of a holder is not killed" reused_pid_is_spared
+ci_scenario "so is a child that was created in another cgroup" created_outside
+ci_scenario "the release waits until an escaped process has closed its files" \
+	release_awaits_the_exit
+ci_scenario "an outer lock covers what escapes from an inner one" outer_lock_is_fenced
+ci_scenario "an inner lock does not cover the outer command" inner_lock_is_fenced
+ci_scenario "a withdrawn inner request leaves the outer lock in force" withdrawn_inner_request
+ci_scenario "a process that reuses the pid of a holder is not killed" reused_pid_is_spared
 scenario "--kill-rest ends a process that has left the cgroup" rest_is_killed
 scenario "a failed check sends it SIGTERM" failed_check_stops_it
 scenario "so does --grace" grace_stops_it
 scenario "a supervisor that moves itself out does not keep the lock" supervisor_keeps_no_lock
-scenario "nor is it killed with its command" supervisor_is_spared
+ci_scenario "nor is it killed with its command" supervisor_is_spared
 quick_scenario "without CAP_KILL, the command is killed as a process leaves" users_holder_is_stopped
-scenario "also before the grant" users_waiter_is_stopped
-scenario "but not when paxosctl lock -F gives up" user_may_give_up
-scenario "no kill is reported if there was none" nothing_to_kill
+ci_scenario "also before the grant" users_waiter_is_stopped
+ci_scenario "but not when paxosctl lock -F gives up" user_may_give_up
+ci_scenario "no kill is reported if there was none" nothing_to_kill
 end_locks

@@ -9,6 +9,8 @@ partitioned() { # a command that prints the node
 	local other=$(($1 % 3 + 1)) fenced evictions
 	fenced=$(table_field "$1" fenced) && evictions=$(table_field $other evictions) &&
 		pair "$1" && cut_and_fence "$1" && exits a 137 && grep -F lost a.log &&
+		kernel_said 'group kv: lost lock x; killing its holder' &&
+		holds "$(table_field "$1" sweep_max_us) > 0" &&
 		is $((fenced + 1)) table_field "$1" fenced && is 0 table_field "$1" overdue &&
 		is $((evictions + 1)) table_field $other evictions && is stale table_field "$1" health &&
 		refuses 4 quorum lock "$1" -w 1 kv y -- witness once c &&
@@ -107,8 +109,8 @@ scenario "a holder is killed if the whole group loses its quorum" majority_is_lo
 scenario "a holder survives a long delay on the leader's link" slow_leader
 scenario "a holder with a long lease survives a long delay on its own link" slow_holder
 scenario "a partitioned waiter blocks nobody, and queues again" partitioned_waiter
-scenario "a process that enters a fenced cgroup later is killed, but is not overdue" latecomer
-scenario "it is killed within a second, however long the margin is" latecomer_within_the_margin
+ci_scenario "a process that enters a fenced cgroup later is killed, but is not overdue" latecomer
+ci_scenario "it is killed within a second, however long the margin is" latecomer_within_the_margin
 scenario "the lock waits for a connected holder in state D" blocked_and_connected
-scenario "a partitioned holder in state D is counted as overdue" blocked_and_partitioned
+ci_scenario "a partitioned holder in state D is counted as overdue" blocked_and_partitioned
 end_locks

@@ -170,10 +170,10 @@ quick_scenario "a node behind all trim points stops while partitioned, and resto
 	stops_while_behind
 scenario "rmmod succeeds while a detached node waits for its peers" unloads_while_behind
 scenario "the log is trimmed although the leader is detached" trims_without_the_leader
-scenario "a learner joins a trimmed log and takes a lock" learner_joins
+ci_scenario "a learner joins a trimmed log and takes a lock" learner_joins
 scenario "a partitioned learner is fenced" learner_is_fenced
-scenario "a removed node is fenced" removed_node_is_fenced
-[ -z "$quick_only" ] || return 0
+ci_scenario "a removed node is fenced" removed_node_is_fenced
+[ "$only" != quick_scenario ] || return 0
 settled=2
 scenario "a salvaged node evicts the lost holder" salvage
 
@@ -183,11 +183,12 @@ scenario "checkpoints are written without a leader" returns_after_trims
 
 begin_locks "namespaces"
 settled="1 2"
-scenario "a holder is fenced when its group's namespace ends" namespace_ends_with_a_holder
+ci_scenario "a holder is fenced when its group's namespace ends" namespace_ends_with_a_holder
 ok "namespaces end without holders, and both modules unload" namespaces_end
 
 begin "other logs"
 settled=
-scenario "an ordinary group cannot be attached" ordinary_group_is_refused
-scenario "a foreign log halts the table, and is neither written nor trimmed" foreign_log_is_left_alone
+ci_scenario "an ordinary group cannot be attached" ordinary_group_is_refused
+ci_scenario "a foreign log halts the table, and is neither written nor trimmed" \
+	foreign_log_is_left_alone
 end_locks

@@ -21,8 +21,8 @@ term=$((lease + margin))
 takeover=$((2 * term + 2))
 patience=$((3 * takeover))
 lock_options=
-# Set by locks-quick.sh, which runs only the quick scenarios, all on one group.
-quick_only=
+# locks-quick.sh and locks-ci.sh set this to run only one kind of scenario, all on one group.
+only=
 
 note() { echo "# $*" >&"$notes"; }
 
@@ -234,15 +234,21 @@ run_scenario() {
 	cd / && clean_up && return $status
 }
 
-quick_scenario() { ok "$1" run_scenario "${@:2}"; } # name command...
+is_selected() { [ "${only:-$1}" = "$1" ]; } # kind of scenario
 
-scenario() { [ -n "$quick_only" ] || quick_scenario "$@"; }
+scenario_of() { ! is_selected "$1" || ok "$2" run_scenario "${@:3}"; } # kind name command...
+
+quick_scenario() { scenario_of quick_scenario "$@"; }
+
+ci_scenario() { scenario_of ci_scenario "$@"; }
+
+scenario() { scenario_of scenario "$@"; }
 
 # needs FEATURE scenario NAME COMMAND...: the debug kernel lacks ext4 and the freezer.
 needs() {
 	if grep -qw "$1" /proc/filesystems /proc/cgroups || modprobe "$1" 2>/dev/null; then
 		"${@:2}"
-	elif [ -z "$quick_only" ] || [ "$2" = quick_scenario ]; then
+	elif is_selected "$2"; then
 		skip "$3" "this kernel has no $1 support"
 	fi
 }
@@ -255,7 +261,7 @@ start_lock_cluster() {
 # begin_locks TITLE [OPTION...]: start a new lock group on three nodes.  Call it outside ok().
 # After each scenario, the nodes in $settled must have an empty table.
 begin_locks() {
-	[ -z "$quick_only" ] || return 0
+	[ -z "$only" ] || return 0
 	begin "$1"
 	options="--locks --gid $users ${*:2}"
 	settled="1 2 3"
@@ -268,7 +274,7 @@ begin_locks() {
 unload_locks() { eventually rmmod paxos_lock && no_warning; }
 
 end_locks() {
-	[ -z "$quick_only" ] || return 0
+	[ -z "$only" ] || return 0
 	begin "unloading"
 	ok "paxos_lock unloads, and the kernel has logged no warning" unload_locks
 }

@@ -6,11 +6,10 @@
 . ./locks/locks-lib.sh
 
 # Define the functions of the scenarios without running them.
-quick_only=1
-quick_scenario() { :; }
+only=none
 . ./locks/locks-checks.sh
 . ./locks/locks-escapes.sh
-quick_only=
+only=
 
 # The clean-up attaches the nodes again, and requires that their tables are current and empty.
 load_mutant() { # module

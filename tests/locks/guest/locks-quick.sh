@@ -5,7 +5,7 @@
 . ./locks/locks-lib.sh
 
 begin_locks "locks"
-quick_only=1
+only=quick_scenario
 . ./locks/locks-calls.sh
 . ./locks/locks.sh
 . ./locks/locks-checks.sh
@@ -14,5 +14,5 @@ quick_only=1
 . ./locks/locks-escapes.sh
 . ./locks/locks-holders.sh
 . ./locks/locks-groups.sh
-quick_only=
+only=
 end_locks

@@ -97,10 +97,10 @@ scenario "without a delegated cgroup the command does not start" member_needs_a_
 quick_scenario "other users can neither take nor list locks" stranger_is_refused
 quick_scenario "attaching and detaching need CAP_NET_ADMIN" only_root_attaches
 quick_scenario "a cgroup that the caller may not kill is refused" cgroup_must_be_killable
-scenario "also with another cgroup.kill mounted over its own" mounts_do_not_help
+ci_scenario "also with another cgroup.kill mounted over its own" mounts_do_not_help
 quick_scenario "a bound descriptor is useless to other users and in other namespaces" \
 	bound_descriptor_lends_no_right
-scenario "a threaded cgroup is refused" threaded_cgroup
+ci_scenario "a threaded cgroup is refused" threaded_cgroup
 quick_scenario "--reset needs CAP_SYS_BOOT" reset_needs_its_capability
 quick_scenario "processes cannot propose or trim, and gid users get no barriers or claims" log_is_reserved
 scenario "retain is refused" retain_is_refused

@@ -88,19 +88,20 @@ refuses_a_short_lease() {
 
 begin_locks "paxosctl lock"
 quick_scenario "the lock moves when the command exits" hands_over 1 TERM 0
+ci_scenario "no grant and no release waits for a timer" raw 1 lockcalls prompt
 scenario "the lock moves when the command is killed" hands_over 2 KILL 137
 scenario "the lock moves when the command and the wrapper are killed" both_are_killed
 quick_scenario "waiters are served in order, with rising tokens" serves_in_order
-scenario "the command gets its token and cluster, and its exit status is passed on" \
+ci_scenario "the command gets its token and cluster, and its exit status is passed on" \
 	passes_status_and_environment
 quick_scenario "-n and -w give up with status 1 or that of -E, and leave no request" gives_up
 quick_scenario "-F replaces the wrapper with the command" replaces_the_wrapper
-scenario "--min-hold keeps the lock after a short command" holds_for_a_minimum
+ci_scenario "--min-hold keeps the lock after a short command" holds_for_a_minimum
 scenario "a stopped wrapper changes nothing" outlives_the_wrapper STOP
 scenario "a killed wrapper changes nothing" outlives_the_wrapper KILL
 scenario "a daemon that closes its descriptors keeps the lock" daemon_keeps_the_lock
-scenario "a copy of the descriptor keeps the lock" descriptor_keeps_the_lock
+ci_scenario "a copy of the descriptor keeps the lock" descriptor_keeps_the_lock
 scenario "a killed waiter leaves the queue" waiter_is_withdrawn
 scenario "a lease that is too short for an election is refused" refuses_a_short_lease
-scenario "a full table refuses requests until it has room" full_table
+ci_scenario "a full table refuses requests until it has room" full_table
 end_locks

@@ -12,6 +12,8 @@
  *	lockcalls arguments			invalid calls fail with the documented errors
  *	lockcalls netdev			a fence deletes its supervisor's tun device
  *	lockcalls late				also one that is added after the fence has fired
+ *	lockcalls endings			a feed, a release and a detach end requests
+ *	lockcalls prompt			no grant or release waits for a timer (virtual time)
  *	lockcalls fuzz SEED ROUNDS		random calls fail only with documented errors
  */
 #include <grp.h>
@@ -21,6 +23,7 @@
 #include <signal.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #include <linux/if_tun.h>
 
@@ -29,6 +32,7 @@
 #define PAGE		getpagesize()
 #define FUZZ_CALLS	200	/* in one round */
 #define FUZZ_DEVICES	4
+#define PROMPT_MS	40	/* the module's timer has a period of 100 ms */
 
 static const unsigned long commands[] = {
 	PAXOS_LOCK_ATTACH, PAXOS_LOCK_DETACH, PAXOS_LOCK_SELECT,
@@ -61,7 +65,7 @@ static char *guard_page(void)
 
 static int events(int device)
 {
-	struct pollfd ready = { .fd = device, .events = POLLIN | POLLPRI };
+	struct pollfd ready = { .fd = device, .events = POLLIN | POLLPRI | POLLRDHUP };
 
 	must(poll(&ready, 1, 0), "poll");
 	return ready.revents;
@@ -213,6 +217,13 @@ static void check_list(int device, const struct paxos_lock_acquire *request)
 	expect(PAXOS_LOCK_FIRST, entry->flags, "flags");
 }
 
+static void check_note_fields(int device, struct paxos_lock_acquire valid)
+{
+	REFUSED(EINVAL, cgroup = 1);
+	REFUSED(EINVAL, lease_ms = 1);
+	REFUSED(EINVAL, margin_ms = 1);
+}
+
 /* The table has one entry, which is this process's holder.  A note is added to it. */
 static void check_note(const struct paxos_lock_acquire *held)
 {
@@ -223,6 +234,7 @@ static void check_note(const struct paxos_lock_acquire *held)
 	unsigned int ms = PAXOS_LOCK_TIME_MAX_MS + 1;
 	int device = change.fd;
 
+	check_note_fields(device, note);
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger without a request");
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed without a request");
 	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &note), "post");
@@ -233,7 +245,7 @@ static void check_note(const struct paxos_lock_acquire *held)
 	while (!must(lockdev_call(device, PAXOS_LOCK_DESCRIBE, &table), "describe") &&
 	       table.count < 2)
 		poll(&change, 1, -1);
-	ms = 1;
+	ms = PAXOS_LOCK_TIME_MAX_MS;
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger with a note");
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed a note");
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_NETDEV, &ms), "device for a note");
@@ -287,6 +299,15 @@ static int check_arguments(int cgroup)
 	return !!failures;
 }
 
+/* A @pid of 0 is the caller.  AT_FDCWD is the parent of the lock's cgroup. */
+static void move_to(int cgroup, pid_t pid)
+{
+	int procs = must(openat(cgroup, "cgroup.procs", O_WRONLY), "cgroup.procs");
+
+	must(dprintf(procs, "%d", pid), "move");
+	close(procs);
+}
+
 static unsigned int add_tun(const char *name)
 {
 	struct ifreq request = { .ifr_flags = IFF_TUN };
@@ -313,7 +334,7 @@ static int check_netdev(int cgroup)
 	expect(-ENODEV, lockdev_call(device, PAXOS_LOCK_NETDEV, &(int) { -1 }), "no device");
 	expect(0, lockdev_call(device, PAXOS_LOCK_NETDEV, &own), "tun device");
 	expect(-EALREADY, lockdev_call(device, PAXOS_LOCK_NETDEV, &other), "second device");
-	must(write(must(open("cgroup.procs", O_WRONLY), "cgroup.procs"), "0", 1), "move");
+	move_to(AT_FDCWD, 0);
 	must(lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed");
 	for (int tries = 0; if_nametoindex("own") && tries < 1000; tries++)
 		usleep(10000);
@@ -333,7 +354,7 @@ static int check_late_netdev(int cgroup)
 
 	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "acquire");
 	expect(PAXOS_LOCK_HELD, lockdev_outcome(device).state, "outcome");
-	must(write(must(open("cgroup.procs", O_WRONLY), "cgroup.procs"), "0", 1), "move");
+	move_to(AT_FDCWD, 0);
 	must(lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed");
 	while (lockdev_status(device).state != PAXOS_LOCK_FENCED)
 		usleep(1000);
@@ -341,6 +362,144 @@ static int check_late_netdev(int cgroup)
 	for (int tries = 0; if_nametoindex("late") && tries < 1000; tries++)
 		usleep(10000);
 	expect(0, if_nametoindex("late"), "index of the late device");
+	return !!failures;
+}
+
+/* The end of a request */
+
+/* Requests lock x with the longest lease and the shortest margin.  Returns the hold descriptor. */
+static int request_x(int device, int cgroup)
+{
+	struct paxos_lock_acquire request = lockdev_request(device, cgroup, "x");
+
+	request.lease_ms = PAXOS_LOCK_TIME_MAX_MS;
+	request.margin_ms = PAXOS_LOCK_MARGIN_MIN_MS;
+	return lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request);
+}
+
+static int call_with(int device, unsigned long command, unsigned int number)
+{
+	return lockdev_call(device, command, &number);
+}
+
+static void await_state(int device, enum paxos_lock_state state)
+{
+	for (int tries = 0; lockdev_status(device).state != state && tries < 3000; tries++)
+		usleep(10000);
+	expect(state, lockdev_status(device).state, "awaited state");
+}
+
+/* A waiter's feed counts from the grant. */
+static void check_fed_waiter(int cgroup)
+{
+	int first = lockdev_select(), second = lockdev_select();
+	int hold = must(request_x(first, cgroup), "acquire"), next;
+	struct paxos_lock_detail row;
+	struct paxos_lock_table table = { .entries = (unsigned long)&row, .capacity = 1 };
+
+	await_state(first, PAXOS_LOCK_HELD);
+	next = must(request_x(second, cgroup), "acquire");
+	expect(0, call_with(second, PAXOS_LOCK_FEED, 100), "feed a waiter");
+	expect(0, call_with(first, PAXOS_LOCK_SIGNAL, 0), "signal 0");
+	move_to(AT_FDCWD, 0);
+	usleep(200000);
+	expect(-ESRCH, call_with(first, PAXOS_LOCK_SIGNAL, 0), "signal after the lineage's end");
+	expect(0, call_with(second, PAXOS_LOCK_FEED, 100), "feed a waiter again");
+	await_state(second, PAXOS_LOCK_QUEUED);
+	expect(0, lockdev_status(second).flags, "flags of a waiter");
+	close(hold);
+	await_state(second, PAXOS_LOCK_FENCED);
+	expect(PAXOS_LOCK_UNFED, lockdev_status(second).flags, "flags");
+	must(lockdev_call(second, PAXOS_LOCK_DESCRIBE, &table), "describe");
+	expect(0, row.left_ms, "rest of a fenced holder's lease");
+	close(next);
+	while (lockdev_table(second).count)
+		usleep(10000);
+}
+
+static int check_endings(int cgroup)
+{
+	int hold, device = lockdev_select(), other = lockdev_select();
+
+	check_fed_waiter(cgroup);
+	move_to(cgroup, 0);
+	hold = must(request_x(device, cgroup), "acquire");
+	await_state(device, PAXOS_LOCK_HELD);
+	expect(0, call_with(device, PAXOS_LOCK_LINGER, PAXOS_LOCK_TIME_MAX_MS), "linger");
+	move_to(AT_FDCWD, 0);
+	close(hold);
+	await_state(device, PAXOS_LOCK_RELEASED);
+	move_to(cgroup, 0);
+	expect(PAXOS_LOCK_RELEASED, lockdev_status(device).state, "state with a new process");
+	expect(-ENOENT, call_with(device, PAXOS_LOCK_LINGER, 1), "linger after the release");
+	expect(1, lockdev_table(other).count, "count while the lock lingers");
+	expect(0, lockdev_group_call(other, PAXOS_LOCK_DETACH, LOCKDEV_GROUP), "detach");
+	expect(POLLIN, events(other), "poll after the detach");
+	expect(PAXOS_LOCK_STOPPED, lockdev_table(other).health, "health after the detach");
+	expect(-ESHUTDOWN, request_x(other, cgroup), "request after the detach");
+	expect(hold, dup(other), "lowest free descriptor");
+	return !!failures;
+}
+
+/* Wake-ups */
+
+static long long now_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+/* poll() checks the event again at its timeout, so that must be longer than the limit. */
+static void expect_event(int device, short event, const char *what)
+{
+	struct pollfd ready = { .fd = device, .events = event };
+	long long began = now_ms();
+
+	must(poll(&ready, 1, 2 * PROMPT_MS), "poll");
+	expect(true, now_ms() - began < PROMPT_MS, what);
+}
+
+/* The lock is released when the last of these three ends. */
+enum tie { DESCRIPTOR, CGROUP, LINEAGE, TIES };
+
+static void check_release(int cgroup, enum tie last)
+{
+	int device = lockdev_select(), hold = must(request_x(device, cgroup), "acquire");
+	pid_t child = 0;
+
+	expect_event(device, POLLPRI, "prompt grant");
+	if (last == LINEAGE) {
+		child = must(fork(), "fork");
+		if (!child)
+			_exit(close(hold) ?: pause());
+		move_to(AT_FDCWD, child);
+	}
+	move_to(AT_FDCWD, 0);
+	/* This process has left the lineage, and does not rejoin it. */
+	if (last == CGROUP)
+		move_to(cgroup, 0);
+	if (last != DESCRIPTOR)
+		close(hold);
+	usleep(PROMPT_MS * 1000 / 2);
+	expect(1, lockdev_table(device).count, "count before the release");
+	if (last == DESCRIPTOR)
+		close(hold);
+	else if (last == CGROUP)
+		move_to(AT_FDCWD, 0);
+	else
+		kill(child, SIGKILL);
+	expect_event(device, POLLRDHUP, "prompt end of the lineage");
+	while (lockdev_table(device).count && !failures)
+		expect_event(device, POLLIN, "prompt release");
+	move_to(cgroup, 0);
+}
+
+static int check_promptness(int cgroup)
+{
+	for (int i = 0; i < 3 * TIES && !failures; i++)
+		check_release(cgroup, i % TIES);
 	return !!failures;
 }
 
@@ -439,6 +598,14 @@ static int fuzz(int seed, int rounds)
 int main(int argc, char **argv)
 {
 	static const char * const names[] = { "attach", "detach", "select" };
+	static const struct {
+		const char *name;
+		int (*run)(int cgroup);
+	} checks[] = {
+		{ "arguments", check_arguments }, { "netdev", check_netdev },
+		{ "late", check_late_netdev }, { "endings", check_endings },
+		{ "prompt", check_promptness },
+	};
 	const char *mode = argc > 1 ? argv[1] : "";
 	int cgroup;
 
@@ -450,19 +617,14 @@ int main(int argc, char **argv)
 		return puts(result_name(acquire_here(argv[2] ?: ""))) < 0;
 	if (!strcmp(mode, "get") && argc == 3)
 		return print_field(argv[2]);
-	if (!strcmp(mode, "late")) {
-		pid_t child = lockdev_fork(&cgroup);
+	for (size_t i = 0; i < COUNT(checks); i++) {
+		if (!strcmp(mode, checks[i].name)) {
+			pid_t child = lockdev_fork(&cgroup);
 
-		return child ? lockdev_wait(child) : check_late_netdev(cgroup);
-	}
-	if (!strcmp(mode, "arguments") || !strcmp(mode, "netdev")) {
-		pid_t child = lockdev_fork(&cgroup);
-
-		if (child)
-			return lockdev_wait(child);
-		return strcmp(mode, "netdev") ? check_arguments(cgroup) : check_netdev(cgroup);
+			return child ? lockdev_wait(child) : checks[i].run(cgroup);
+		}
 	}
 	if (!strcmp(mode, "fuzz") && argc == 4)
 		return fuzz(atoi(argv[2]), atoi(argv[3]));
-	errx(2, "usage: lockcalls attach|detach|select|acquire|get|arguments|netdev|late|fuzz ...");
+	errx(2, "usage: see the top of lockcalls.c");
 }
