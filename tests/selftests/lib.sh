@@ -343,6 +343,13 @@ count_of() { # node counter: of datagrams, as stats has it
 	json=$(px "$1" -j stats kv) && json_value "$2" "$json"
 }
 
+stalled_ms() { at "$1" /selftests/report stalled; } # node: its time of work without progress
+
+stalls() { # node: that time grows
+	local before
+	before=$(stalled_ms "$1") && sleep 1 && (($(stalled_ms "$1") >= before + 500))
+}
+
 # highest NODES [FIELD]: the largest value on the first NODES nodes; by default of "delivered".
 highest() {
 	local i value most=0
@@ -472,6 +479,11 @@ watch_off() { # it keeps its namespace alive, and so the groups there
 told() { grep -E -- "$1" $watched || { tail -n 20 $watched; return 1; }; }
 
 comes_told() { comes_true 60 told "$1"; } # regular expression
+
+# events REGEX: print the matching events, without punctuation and without the fields that vary.
+events() {
+	sed -E 's/.*"event"://; s/,"(reason|ballot|slot)":.*//; s/["}]//g; s/,/ /g' $watched | grep -E -- "$1"
+}
 
 # is_well NODE: it gets there, if an election is under way on a busy machine too.
 is_well() {

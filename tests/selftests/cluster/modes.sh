@@ -17,7 +17,9 @@ each_says() { # nodes lines: all at once; then all hold all
 }
 
 nobody_leads() {
-	refuses 4 'basic' px 1 leader kv && says basic field 2 mode
+	refuses 4 'basic' px 1 leader kv && says basic field 2 mode &&
+		refuses 2 'there is no leader in mode basic' px 1 leader transfer kv 2 &&
+		sleep 1 && comes_true 10 is 0 stalled_ms 1
 }
 
 # Half of what a proposer sent before it went may be accepted somewhere: others end it.

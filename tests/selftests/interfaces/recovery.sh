@@ -81,7 +81,7 @@ ok "it returns to the address that works" px 2 -t 20 propose kv "after a stale r
 
 is_relayed() {
 	px 3 propose kv relayed && px 3 barrier kv && has_code 3 leader-unreachable &&
-		refuses 4 "" px 3 status kv --check
+		refuses 4 "" px 3 status kv --check && sleep 1 && is 0 stalled_ms 3
 }
 
 begin "a link fails in one direction"

@@ -3,8 +3,10 @@
  * A client of the reports of group kv.
  *
  *	report send NAME APPLIED ERROR [GENERATION]	report; ready unless there is an ERROR
+ *	report claim NAME				set a claim; print the message of a refusal
  *	report show NODE				print what this node knows about NODE
  *	report age NODE					print the age of its reports, in seconds
+ *	report stalled					print the time without progress, in ms
  *
  * An error ends it with the name of the error and the kernel's message.
  */
@@ -18,7 +20,7 @@
 #include "raw.h"
 
 static uint64_t node;
-static bool ages;
+static bool ages, claiming, stalled;
 
 static void each_inside(const struct nlattr *nest, uint16_t type,
 			void (*take)(const struct nlattr *attr))
@@ -86,9 +88,18 @@ static bool take_reply(const struct nlmsghdr *header, void *context)
 		error = raw_error(header, text);
 		if (error)
 			raw_refused(error, text);
+		return !claiming;
+	}
+	if (claiming) {
+		puts(raw_string(raw_inside(raw_top(header, PAXOS_A_RESULT), PAXOS_RESULT_A_MESSAGE),
+				text));
 		return true;
 	}
 	status = raw_top(header, PAXOS_A_STATUS);
+	if (stalled) {
+		printf("%" PRIu64 "\n", raw_number(raw_inside(status, PAXOS_STATUS_A_STALLED_MS)));
+		return false;
+	}
 	if (raw_number(raw_inside(status, PAXOS_STATUS_A_NODE)) == node) {
 		each_inside(status, PAXOS_STATUS_A_CLAIM, print_claim);
 		each_inside(status, PAXOS_STATUS_A_UNCLAIMED, print_claim);
@@ -118,19 +129,24 @@ int main(int argc, char **argv)
 	bool sending = (argc == 5 || argc == 6) && !strcmp(argv[1], "send");
 
 	ages = argc == 3 && !strcmp(argv[1], "age");
-	if (!sending && !ages && (argc != 3 || strcmp(argv[1], "show"))) {
+	stalled = argc == 2 && !strcmp(argv[1], "stalled");
+	claiming = argc == 3 && !strcmp(argv[1], "claim");
+	if (!sending && !ages && !stalled && !claiming && (argc != 3 || strcmp(argv[1], "show"))) {
 		fputs("usage: see the top of programs/report.c\n", stderr);
 		return 2;
 	}
 	raw_open();
 	raw_resolve(NULL);
-	raw_begin(raw_family, NLM_F_ACK, sending ? PAXOS_CMD_CLAIM_REPORT : PAXOS_CMD_STATUS,
-		  PAXOS_GENL_VERSION);
+	raw_begin(raw_family, NLM_F_ACK, sending ? PAXOS_CMD_CLAIM_REPORT :
+		  claiming ? PAXOS_CMD_CLAIM_SET : PAXOS_CMD_STATUS, PAXOS_GENL_VERSION);
 	raw_put_string(PAXOS_A_GROUP, "kv");
 	if (sending) {
 		raw_put_string(PAXOS_A_CLAIM, argv[2]);
 		put_report(atoi(argv[3]), argv[4]);
-	} else {
+	} else if (claiming) {
+		raw_put_string(PAXOS_A_CLAIM, argv[2]);
+		raw_put_u64(PAXOS_A_SLOT, 0);
+	} else if (!stalled) {
 		node = atoi(argv[2]);
 	}
 	if (argc == 6)

@@ -142,6 +142,28 @@ each_value_takes() { # bytes, seconds between values
 	is "$1" echo $((($(field 1 used) - before) / 10))
 }
 
+one_smaller_journal() {
+	local i
+	modprobe loop || return
+	for i in 1 2 3; do
+		write_conf $i 1 2 3 &&
+			sed -i "s,^device.*,device = /tmp/host$i/kv.img,; s/^key_file.*/insecure = yes/" "$(conf $i)" &&
+			px $i init "$(conf $i)" --size "$((i == 3 ? 16 : 32))M" --force || return
+	done
+	px 1 wait kv ready && lead 1 && watch 3
+}
+
+fills_alone() {
+	large_values 290 && comes_true 5 is journal-filling field 3 reason_code && is 0 stalled_ms 3 &&
+		large_values 70 && comes_true 5 is journal-full field 3 reason_code && stalls 3 &&
+		refuses 0 'it accepts no new values' reason 3 && is null field 1 reason_code && is 0 stalled_ms 1
+}
+
+reports_each_level_once() {
+	px 3 trim kv "$(field 3 durable)" && comes_true 5 is null field 3 reason_code &&
+		comes_true 5 is $'filling\nroom room:full\nroom room:ok' events '^(filling|room)'
+}
+
 . ./hosts.sh
 begin "journal space for each value"
 ok "format three small disks" small_disks 3
@@ -156,7 +178,14 @@ ok "the warning ends with a trim" trim_ends_the_warning
 ok "a node with an application does not warn" application_does_not_warn
 ok "a node with retain warns only if a claim prevents the trim" retain_warns_of_a_claim
 
+begin "one journal is smaller"
+ok "three voters start" one_smaller_journal
+ok "that node reports a filling and then a full journal" fills_alone
+ok "a trim ends that, and each level is one event" reports_each_level_once
+ok "stop observing" watch_off
+
 begin "full journals"
+rm -f /tmp/host?/kv.img
 ok "format three small disks" small_disks 3
 ok "start on them" start_cluster 3
 ok "monitor listens to a journal" watch 1
@@ -164,6 +193,7 @@ ok "they fill up" fill
 ok "that was told before there was no room" told_before
 ok "monitor ends" watch_off
 ok "no node takes a value, and the refusal names trim" no_value_fits
+ok "that counts as work without progress" comes_true 30 stalls 1
 ok "leaders come and go all the same, and the logs are equal" others_lead
 ok "each trims, which makes room at once" all_trim
 ok "and values are chosen again" values_fit
