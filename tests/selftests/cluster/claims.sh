@@ -35,6 +35,7 @@ explicit_trim_passes_a_claim() {
 claims_are_limited() {
 	seq 14 | sed 's/.*/claim set kv c& 99999/' >/tmp/claims && px 1 -B /tmp/claims &&
 		refuses 2 '16 claims' px 1 claim set kv another 1 && px 1 claim set kv app 99999 &&
+		refuses 0 'already has 16 claims' at 1 ./report claim another &&
 		refuses 2 'claim name' px 1 claim set kv 'a b' 1 &&
 		refuses 5 'no such claim' px 1 claim del kv another && px 1 claim del kv c1
 }
@@ -44,7 +45,8 @@ full_journal_names_the_claim() {
 	watch 1 || return
 	! overfill && comes_true 5 is journal-claimed field 1 reason_code &&
 		reason 1 | grep 'claim backup prevents trimming past slot 1500' &&
-		comes_told '"filling".*"claim":"backup"' && kernel_said 'because claim backup'
+		comes_told '"filling".*"claim":"backup"' && kernel_said 'because claim backup' &&
+		comes_told '"room":"full","claim":"backup"'
 	status=$?
 	watch_off
 	return $status

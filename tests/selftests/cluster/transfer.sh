@@ -23,10 +23,9 @@ to_nobody() {
 	local status=0 away other
 	refuses 2 'no such member' px 1 -t 5 leader transfer kv 9 || return
 	away=$(follower 3) && other=$(leader_of_rest "$away") && cut_off "$away" || return
-	px "$other" -t 5 leader transfer kv "$away" || status=$?
+	refuses 3 'not transferred in time' px "$other" -t 5 leader transfer kv "$away" || status=1
 	plug_in "$away"
-	echo "exit $status"
-	[ $status != 0 ] && px "$other" -t 60 wait kv ready && px "$other" -t 30 propose kv "led"
+	[ $status = 0 ] && px "$other" -t 60 wait kv ready && px "$other" -t 30 propose kv "led"
 }
 
 . ./hosts.sh

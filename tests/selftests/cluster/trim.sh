@@ -47,14 +47,15 @@ needs_snapshot() {
 	stop_node 3 && some "while away" "$away" || return
 	highest 2 >/tmp/trimmed
 	some "since" 30 && trim_all "$(trim_point)" 1 2 || return
-	start_node 3 3 && comes_true 30 says snapshot-needed field 3 state
+	kernel_listens && start_node 3 3 && comes_true 30 says snapshot-needed field 3 state &&
+		kernel_said "snapshot needed: no reachable peer has all the slots before"
 	local status=$?
 	px 3 status kv
 	return $status
 }
 
 too_old_a_snapshot() {
-	refuses 5 "" px 3 -t 10 snapshot-installed kv $(($(trim_point) - 10))
+	refuses 5 "a snapshot of slot $(trim_point) or later" px 3 -t 10 snapshot-installed kv $(($(trim_point) - 10))
 }
 
 installs() {

@@ -56,14 +56,15 @@ other_cluster() { # a host whose peer has the address of node 1
 		px 4 peer add kv 1 "$(address 1)" || return
 	comes_astray 1 cluster "\"address\":\"$(address 4)\"" &&
 		tells 1 "$(address 4) belongs to another cluster" && stop_node 4 &&
-		px 1 status kv | grep 'dropped: [0-9]* datagrams\? from another cluster' || return
+		px 1 status kv | grep 'dropped: [0-9]* datagrams\? from another cluster' &&
+		(($(count_of 1 foreign) > 0)) || return
 	# Rate-limited.
 	is 1 sh -c 'dmesg | grep -c "dropped a datagram of another cluster"'
 }
 
 wrong_address() { # node 2 probes node 1 as if it were node 3
-	px 2 peer add kv 3 "$(address 1)" || return
-	comes_astray 1 node '"node":3' &&
+	px 1 stats kv --reset >/dev/null && px 2 peer add kv 3 "$(address 1)" || return
+	comes_astray 1 node '"node":3' && (($(count_of 1 foreign) > 0)) &&
 		tells 1 "mistakes this node (1) for node 3: correct the peer address"
 	local status=$?
 	px 2 peer add kv 3 "$(address 3)"
@@ -93,7 +94,7 @@ joins() { # a new node that nobody has added yet
 
 garbage() {
 	at 4 bash -c 'echo nonsense >/dev/udp/10.1.0.1/7400' || return
-	comes_astray 1 malformed '"address":"10.1.0.4:'
+	comes_astray 1 malformed '"address":"10.1.0.4:' && is 1 count_of 1 malformed
 }
 
 clashes() {

@@ -22,9 +22,11 @@ others_agree() { # than node $1: the others hold each line of file $2, once
 # Writes fail
 
 writes_fail() { # node: it is suspended, and says why; the others go on
-	flakey "$1" 1 error_writes | remap "$1" &&
+	kernel_listens && flakey "$1" 1 error_writes | remap "$1" &&
 		values "$(leader_of_rest "$1")" "while writes of node $1 fail" 5 &&
-		is_state "$1" suspended "error 5"
+		is_state "$1" suspended "error 5" &&
+		is 1 eval "kernel_said 'suspended because its journal failed' | wc -l" &&
+		refuses 3 'has stopped' px "$1" claim set kv app 1
 }
 
 stays_suspended() { # node: row 14, though its disk is well again
@@ -100,9 +102,11 @@ much_is_dropped() {
 a_life_is_dropped() {
 	stop_node 3 && flakey 3 1 drop_writes | remap 3 && start_node 3 3 &&
 		px 3 -t 60 wait kv ready && values 3 "of a life that was dropped" 3 &&
-		stop_node 3 && heal 3 && start_node 3 3 || return
+		stop_node 3 && heal 3 && kernel_listens && start_node 3 3 || return
 	lines_of "of a life that was dropped" 3 >/tmp/lines
-	is_state 3 forgotten "node" && others_agree 3 /tmp/lines
+	is_state 3 forgotten "node" && others_agree 3 /tmp/lines &&
+		kernel_said "node 3 has lost durable state and no longer votes; replace it: its disk is older" &&
+		lacks 'group kv: cannot' dmesg
 }
 
 # A byte of each write, or read, is another.  Byte 600 of a small batch lies in its

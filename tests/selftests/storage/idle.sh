@@ -77,5 +77,11 @@ ok "a node whose batch waits for a hung test cannot" eval \
 heal 3
 ok "both recover with their disks" eval 'all_vote && values 2 1 && same_logs 5'
 ok "an overwritten disk does not pass the test" an_overwritten_disk_is_found
+
+begin "a node that waits for its peers"
+ok "it starts" eval 'devices_up 3 && format_disks 3 && start_node 1 3 && is_state 1 unconfirmed missing'
+flakey 1 | remap 1
+sleep 32
+ok "its failed disk is reported" comes_true 3 is disk-failed field 1 reason_code
 begin "end of idle"
 ok "no kernel warning" no_warning

@@ -22,6 +22,14 @@ each_times_out() { # node requests...
 	done
 }
 
+each_is_refused() { # node exit text requests...
+	local request
+	for request in "${@:4}"; do
+		# shellcheck disable=SC2086 # several words
+		refuses "$2" "$3" px "$1" -t 0.3 $request || return
+	done
+}
+
 cannot_vote() { # node reason-code
 	comes_true 10 is "$2" field "$1" reason_code && is false field "$1" can_vote &&
 		is false field "$1" can_serve &&
@@ -90,14 +98,20 @@ begin "submitting a write blocks"
 ok "a proposal in flight times out while the engine is blocked" freeze_the_queue
 ok "so does every other kind of request" \
 	each_times_out 3 "${disk_requests[@]}" "${other_requests[@]}"
+ok "trims and claims may still complete" \
+	each_is_refused 3 3 'may still complete' "trim kv 1" "claim set kv a 1" "claim del kv a"
+ok "a snapshot is withdrawn" each_is_refused 3 4 'nothing was changed' "snapshot-installed kv 99999"
 ok "a queued proposal with a client id is not withdrawn" only_anonymous_proposals_are_withdrawn 3
 ok "the node reports that it cannot vote" cannot_vote 3 engine-stalled
 dmsetup resume disk3
 ok "it recovers with its disk" eval 'px 3 propose kv again && same_logs 3'
 
 start_fails() {
-	format_disks 1 && flakey 1 1 error_writes | remap 1 && start_node 1 1 &&
-		cannot_vote 1 start-failed
+	local status=0
+	format_disks 1 && flakey 1 1 error_writes | remap 1 && kernel_listens && watch 1 || return
+	start_node 1 1 && cannot_vote 1 start-failed && kernel_said "group kv: $(reason 1)" &&
+		comes_told '"state":"suspended","was":"starting".*"start-failed"' || status=1
+	watch_off && return $status
 }
 
 needs_exclusive_open() { at 1 ./rawclient add "$(disk_of "$1")" | grep 'EINVAL .* O_EXCL'; } # host
@@ -106,7 +120,8 @@ begin "unusable disks"
 losetup -d /dev/loop7
 ok "a node whose start failed reports that it cannot vote" start_fails
 ok "it does not withdraw a proposal with a client id" only_anonymous_proposals_are_withdrawn 1
-ok "it refuses a claim" refuses 3 'has stopped' px 1 claim set kv app 1
+ok "it refuses the requests that need only its disk" each_is_refused 1 3 'has stopped' "${disk_requests[@]:1}"
+ok "it withdraws the others" each_is_refused 1 4 'this node is not active' "${other_requests[@]}"
 ok "a device that is not opened exclusively is refused" needs_exclusive_open 2
 ok "also if another file has it exclusively" needs_exclusive_open 1
 if [ ! -e /sys/module/null_blk ] && modprobe null_blk zoned=1 zone_size=16 gb=1; then
