@@ -62,6 +62,15 @@ ok "a report ages when its application or its node stops" reports_age
 ok "a restart of the node keeps only its claims" a_restart_keeps_only_the_claims
 ok "a removed member's report is dropped" a_removed_member_is_forgotten
 
+a_machine_reports_while_loaded() {
+	anew 1 && insmod /paxos_table.ko && comes_true 10 refuses 0 ready report 1 show 1 &&
+		rmmod paxos_table && comes_true 5 lacks applied= report 1 show 1
+}
+
+begin "a kernel state machine"
+options="--kernel machine"
+ok "its report ends when its module is unloaded" a_machine_reports_while_loaded
+
 # 2 MB, about a sixth of a journal's space for values.
 write() { yes "$(printf %032000d 0)" | head -n 60 | px 1 -t 5 propose kv --lines >/dev/null; }
 
@@ -153,9 +162,11 @@ ok "an ordinary claim on a peer frees nothing" other_claims_free_nothing
 ok "neither does a claim below its trim point or beyond its log" an_overtaken_claim_frees_nothing
 ok "a journal that fills because nothing is saved says so" a_full_journal_says_why
 ok "a save frees it" a_save_frees_the_journal
-ok "it trims through two journal lengths, and spares the slower server" spares_the_slower_server
-ok "while one server is down, it trims only what the other has saved" goes_on_without_a_server
-ok "a node that may lead waits for a snapshot" a_server_waits_for_its_snapshot
+if thorough; then
+	ok "it trims through two journal lengths, and spares the slower server" spares_the_slower_server
+	ok "while one server is down, it trims only what the other has saved" goes_on_without_a_server
+	ok "a node that may lead waits for a snapshot" a_server_waits_for_its_snapshot
+fi
 ok "a tie-breaker that was away skips to a saved slot" skips_after_an_absence
 ok "it does not skip slots that no server has saved" skips_nothing_unsaved
 ok "a new tie-breaker joins a trimmed log" a_new_tie_breaker_joins
