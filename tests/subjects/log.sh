@@ -16,8 +16,8 @@ part ci timing 86 - "Delays, priority, memory pressure, learners, barriers, cost
 # These flood a node, occupy the CPU or need a virtio disk, so they cannot run in virtual time.
 part ci realtime 96 - "Keys, flushes per commit, hibernation, and every reason for a stall." \
 	selftests stock full 1500 "load keys flushes sleep why"
-part ci recovery 100 - "Operator mistakes, claims, channels, health, hand-overs and routing changes." \
-	in_guest stock full 1500 "recovery addresses claims channels health handover routes" --virtual-time
+part ci recovery 100 - "Operator mistakes, claims, channels, health, hand-overs, routes and reports." \
+	in_guest stock full 1500 "recovery addresses claims channels health handover routes reports" --virtual-time
 part ci networks 70 - "Path MTUs, two networks, hung disks and repeated commands." \
 	in_guest stock full 1500 "mtu stalls admin networks" --virtual-time --file /usr/sbin/nft:/bin/
 part ci speed 40 - "A commit costs no more than the baseline allows." with_module stock tests/bench/run quick
