@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Makes sparse check that mutexes and semaphores are taken and released in pairs, as it does for
- * spinlocks.  build-module --sparse includes this before each source file.
+ * spinlocks.  It only counts them, so the name of the context does not matter.
+ * build-module --sparse includes this before each source file.
  */
 
 /* Otherwise the headers below would define a default that a source file cannot replace. */
@@ -12,12 +13,12 @@
 #include <linux/mutex.h>
 #include <linux/rwsem.h>
 
-#define mutex_lock(lock)		({ __acquire(lock); (mutex_lock)(lock); })
-#define mutex_trylock(lock)		__cond_lock(lock, (mutex_trylock)(lock))
-#define mutex_lock_killable(lock)	(!__cond_lock(lock, !(mutex_lock_killable)(lock)))
-#define mutex_unlock(lock)		({ (mutex_unlock)(lock); __release(lock); })
-#define down_read(lock)			({ __acquire(lock); (down_read)(lock); })
-#define down_read_trylock(lock)		__cond_lock(lock, (down_read_trylock)(lock))
-#define up_read(lock)			({ (up_read)(lock); __release(lock); })
-#define down_write(lock)		({ __acquire(lock); (down_write)(lock); })
-#define up_write(lock)			({ (up_write)(lock); __release(lock); })
+#define mutex_lock(lock)		({ __acquire(sleeping); (mutex_lock)(lock); })
+#define mutex_trylock(lock)		__cond_lock(sleeping, (mutex_trylock)(lock))
+#define mutex_lock_killable(lock)	(!__cond_lock(sleeping, !(mutex_lock_killable)(lock)))
+#define mutex_unlock(lock)		({ (mutex_unlock)(lock); __release(sleeping); })
+#define down_read(lock)			({ __acquire(sleeping); (down_read)(lock); })
+#define down_read_trylock(lock)		__cond_lock(sleeping, (down_read_trylock)(lock))
+#define up_read(lock)			({ (up_read)(lock); __release(sleeping); })
+#define down_write(lock)		({ __acquire(sleeping); (down_write)(lock); })
+#define up_write(lock)			({ (up_write)(lock); __release(sleeping); })

@@ -9,7 +9,7 @@ part release journal 120 background "The journal's unit tests catch bugs in kmod
 	tests/lab/run-mutants tests/kunit/disk/disk.mutants
 part release library 120 background,docs "Bugs in libpaxos, in its test backend and in paxosctl." library_mutants
 part release locks 340 - "The lock tests catch bugs in the module." tests/locks/mutants/run
-part release slab 60 - "The guest of log/selftests exposes a write to freed memory." exposes_use_after_free
+part release slab 120 - "The guest of log/selftests exposes a write to freed memory, and a leak." slab_mutants
 part release file-writes 240 - "disk/datasync exposes an omitted flush, FUA, fsync or length check." \
 	datasync_mutants
 part release powercuts 200 - "The power cuts expose an omitted flush or FUA." power_cut_mutants
@@ -21,15 +21,20 @@ library_mutants() {
 		userspace/tests/{application,log}.mutants && return $status
 }
 
-exposes_use_after_free() {
+fails_slabs() { # mutant, a pattern for the guest's output
 	local module output verdict=ok
-	module=$(modules stock tests/system/use-after-free.mutant) || return
-	if output=$(PARTS='' MODULES=$module checked_selftests FZP "load errors" 2>&1) ||
-		! grep -E 'BUG kmalloc.*Poison overwritten' <<<"$output"; then
+	module=$(modules stock "tests/system/$1.mutant") || return
+	if output=$(PARTS='' MODULES=$module checked_selftests FZPU "load errors" 2>&1) ||
+		! grep -qE "$2" <<<"$output"; then
 		verdict="not ok"
 		echo "# ${output//$'\n'/$'\n'# }"
 	fi
-	echo "$verdict - a write to freed memory fails the guest"
+	echo "$verdict - $1 fails the guest"
+}
+
+slab_mutants() {
+	fails_slabs use-after-free 'BUG kmalloc.*Poison overwritten' &&
+		fails_slabs leak '^not ok .* freed all their memory'
 }
 
 fails_datasync() { # mutant, the test that must fail
