@@ -8,7 +8,7 @@
 
 CFLAGS ?= -O2 -g
 WARNINGS := -std=gnu11 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror)
-clients := rawclient swarm callers channel sockets report ordered
+clients := rawclient swarm callers channel sockets report ordered ask
 lock_clients := bin/lockcalls bin/lockload bin/escape
 # What asks three Redis, and what judges their answers.
 redis := redis-load redis-clients redis-linear
@@ -46,6 +46,14 @@ $(clients): %: programs/%.c programs/raw.c programs/raw.h ../../include/uapi/lin
 	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -s -o $@ $< \
 		programs/raw.c
 
+ask: names.h
+
+# The names, types and numbers of the netlink commands and attributes.
+names.h: ../../include/uapi/linux/paxos.h
+	sed -nE -e '/_A_(UNSPEC|PAD|MAX):/d; s/: \w+ bytes/: binary/; s/nest of enum paxos_(\w+)_attr/\1/' \
+		-e 's/^ \* @(PAXOS_(([A-Z]+)_)?A_(\w+)): (\w+).*/{ "\L\3", "\4\E", "\5", \1 },/p' \
+		-e 's/^\t(PAXOS_CMD_(\w+)),/{ "cmd", "\L\2\E", "", \1 },/p' $< >$@
+
 misled: programs/misled.c ../../include/paxos/disk.h
 	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
 
@@ -80,6 +88,6 @@ example: ../../userspace/examples/propose.c ../../include/uapi/linux/paxos.h
 		$(shell pkg-config --cflags --libs libnl-genl-3.0)
 
 clean:
-	rm -rf $(clients) misled wire liar starts $(redis) inject.so example bin
+	rm -rf $(clients) misled wire liar starts $(redis) inject.so example bin names.h
 
 .PHONY: all clean

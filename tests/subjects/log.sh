@@ -3,7 +3,7 @@
 #
 # The replicated log and its network, on the real module.
 
-interface_files="config netlink gid examples unload"
+interface_files="config netlink replies gid examples unload"
 
 part check cluster 95 - "Commits through a leader failure, restarts, packet loss and a partition." \
 	checked_selftests FZP "$cluster_files teardown"

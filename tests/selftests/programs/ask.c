@@ -1,0 +1,280 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Sends the netlink requests on standard input, and compares each whole reply with a pattern.
+ * Commands and attributes have the names of the uapi header, in lower case.  The lines are:
+ *
+ *	[until] [dump] COMMAND ATTRIBUTE... [=> PATTERN]
+ *				send a request; by default, it only has to succeed.  With "until",
+ *				repeat it until the reply matches
+ *	results COUNT => PATTERN	read that many results of queued commands
+ *	event => PATTERN	skip events until one matches
+ *	socket NUMBER		use another socket from here on
+ *
+ * An attribute is "flag", "name=value" or "name{ ATTRIBUTE... }".  The value "#N" is N bytes long.
+ * A reply lists its attributes by number, and ends with "ok" or with the error and its text.
+ * Each word of a pattern is a glob, and "..." matches any number of words.
+ */
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <linux/paxos.h>
+
+#include "raw.h"
+
+#define PATIENCE_S	30
+
+/* In the order of their numbers.  The @type of a nest is the @set of its attributes. */
+static const struct name {
+	const char *set, *name, *type;
+	int number;
+} names[] = {
+#include "../names.h"
+	{}
+};
+
+static char reply[65536];
+static FILE *out;
+static const char *pattern;
+static int results, failures;
+
+static bool is(const char *word, const char *text)
+{
+	return word && !strcmp(word, text);
+}
+
+static const struct name *find(const char *set, const char *word)
+{
+	for (const struct name *name = names; name->set; name++)
+		if (is(name->set, set) && is(word, name->name))
+			return name;
+	fprintf(stderr, "unknown name %s\n", word);
+	exit(2);
+}
+
+static void put_address(int number, char *text)
+{
+	struct sockaddr_in in = { .sin_family = AF_INET };
+
+	inet_pton(AF_INET, strsep(&text, ":"), &in.sin_addr);
+	in.sin_port = htons(atoi(text));
+	raw_put(number, &in, sizeof(in));
+}
+
+static void put_value(const struct name *name, char *text)
+{
+	static char filler[PAXOS_VALUE_MAX + 2];
+	uint64_t number = strtoull(text, NULL, 0);
+
+	if (*text == '#') {
+		filler[atoi(text + 1)] = '\0';
+		text = memset(filler, 'x', atoi(text + 1));
+	}
+	if (is(name->type, "string"))
+		raw_put_string(name->number, text);
+	else if (is(name->type, "binary") && strchr(text, ':'))
+		put_address(name->number, text);
+	else if (is(name->type, "binary") || is(name->type, "flag"))
+		raw_put(name->number, text, strlen(text));
+	else if (*text == '/')
+		raw_put(name->number, &(int){ open(text, O_RDWR | O_EXCL) }, sizeof(int));
+	else	/* little-endian */
+		raw_put(name->number, &number, atoi(name->type + 1) / 8);
+}
+
+static void put_attributes(const char *set)
+{
+	const struct name *name;
+	struct nlattr *nest;
+	char *word;
+
+	while ((word = strtok(NULL, " \t")) && !is(word, "}")) {
+		bool nested = strchr(word, '{');
+
+		name = find(set, strsep(&word, "={"));
+		if (!nested) {
+			put_value(name, word ?: "");
+			continue;
+		}
+		nest = raw_put(name->number | NLA_F_NESTED, NULL, 0);
+		put_attributes(name->type);
+		raw_end_nest(nest);
+	}
+}
+
+static void print_attributes(const char *set, const char *from, const char *end);
+
+static void print_attribute(const struct name *name, const struct nlattr *attr)
+{
+	const struct sockaddr_in *in = raw_data(attr);
+	const char *data = raw_data(attr);
+
+	fputs(name->name, out);
+	if (attr->nla_type & NLA_F_NESTED) {
+		fputs("{ ", out);
+		print_attributes(name->type, data, data + raw_size(attr));
+		fputs("}", out);
+	} else if (is(name->type, "string")) {
+		fprintf(out, "=%s", data);
+	} else if (strstr(name->name, "address") || is(name->name, "listen")) {
+		fprintf(out, "=%s:%u", inet_ntoa(in->sin_addr), ntohs(in->sin_port));
+	} else if (is(name->type, "binary")) {
+		fprintf(out, "=#%zu", raw_size(attr));
+	} else if (!is(name->type, "flag")) {
+		fprintf(out, "=%llu", (unsigned long long)raw_number(attr));
+	}
+	fputs(" ", out);
+}
+
+static void print_attributes(const char *set, const char *from, const char *end)
+{
+	const struct nlattr *attr;
+
+	for (const struct name *name = names; name->set; name++) {
+		if (!is(name->set, set))
+			continue;
+		for (const char *at = from; at < end; at += NLA_ALIGN(attr->nla_len)) {
+			attr = (const struct nlattr *)at;
+			if ((attr->nla_type & NLA_TYPE_MASK) == name->number)
+				print_attribute(name, attr);
+		}
+	}
+}
+
+static bool matches(const char *glob, const char *text)
+{
+	size_t globbed, length;
+
+	glob += strspn(glob, " \t");
+	text += strspn(text, " ");
+	globbed = strcspn(glob, " \t");
+	length = strcspn(text, " ");
+	if (globbed == 3 && !strncmp(glob, "...", 3))
+		return matches(glob + 3, text) || (length && matches(glob, text + length));
+	if (!globbed || !length)
+		return globbed == length;
+	return !fnmatch(strndupa(glob, globbed), strndupa(text, length), 0) &&
+	       matches(glob + globbed, text + length);
+}
+
+/* Compare what has been printed since the last call. */
+static bool reply_matches(void)
+{
+	fputc('\0', out);
+	rewind(out);
+	return matches(pattern, reply);
+}
+
+static bool take_reply(const struct nlmsghdr *header, void *one)
+{
+	char text[RAW_TEXT_MAX];
+	int error;
+
+	if (header->nlmsg_type == raw_family) {
+		print_attributes("", (char *)NLMSG_DATA(header) + 4,
+				 (char *)header + header->nlmsg_len);
+		return one;
+	}
+	error = raw_error(header, text);
+	fprintf(out, "%s %s", error ? strerrorname_np(error) : "ok", text);
+	return true;
+}
+
+static void check_result(const struct nlattr *result, void *unused __attribute__((unused)))
+{
+	print_attributes("result", raw_data(result), (char *)result + result->nla_len);
+	results--;
+	if (reply_matches())
+		return;
+	printf("result\nwanted: %s\ngot:    %s\n", pattern, reply);
+	failures++;
+}
+
+static bool take_results(const struct nlmsghdr *header, void *unused)
+{
+	raw_each(header, PAXOS_A_RESULT, check_result, unused);
+	return true;
+}
+
+static void use_socket(unsigned int number)
+{
+	static int fds[8];
+
+	if (!fds[number]) {
+		raw_open();
+		fds[number] = raw_fd;
+		setsockopt(raw_fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){ PATIENCE_S, 0 },
+			   sizeof(struct timeval));
+	}
+	raw_fd = fds[number];
+}
+
+static void request(char *word)
+{
+	bool until = is(word, "until"), dump;
+	int tries = until ? 10 * PATIENCE_S : 1;
+
+	word = until ? strtok(NULL, " \t") : word;
+	dump = is(word, "dump");
+	word = dump ? strtok(NULL, " \t") : word;
+	raw_begin(raw_family, dump ? NLM_F_DUMP : NLM_F_ACK, find("cmd", word)->number,
+		  PAXOS_GENL_VERSION);
+	put_attributes("");
+	do {
+		raw_send();
+		while (!raw_receive(take_reply, NULL))
+			;
+		if (reply_matches())
+			return;
+	} while (--tries && !usleep(100000));
+	printf("%s\nwanted: %s\ngot:    %s\n", word, pattern, reply);
+	failures++;
+	if (until)
+		exit(1);
+}
+
+int main(void)
+{
+	char *line = NULL, *arrow, *word;
+	uint32_t group;
+	size_t size;
+	int events;
+
+	out = fmemopen(reply, sizeof(reply), "w");
+	setlinebuf(stdout);
+	use_socket(7);
+	events = raw_fd;
+	group = raw_resolve(PAXOS_MCGRP_EVENTS_NAME);
+	if (setsockopt(events, SOL_NETLINK, NETLINK_ADD_MEMBERSHIP, &group, sizeof(group)))
+		raw_die("setsockopt");
+	use_socket(0);
+	while (getline(&line, &size, stdin) > 0) {
+		line[strcspn(line, "\n")] = '\0';
+		arrow = strstr(line, "=>");
+		pattern = arrow ? arrow + 2 : "... ok";
+		if (arrow)
+			*arrow = '\0';
+		word = strtok(line, " \t");
+		if (is(word, "socket")) {
+			use_socket(atoi(strtok(NULL, " ")));
+		} else if (is(word, "results")) {
+			for (results = atoi(strtok(NULL, " ")); results > 0;)
+				raw_receive(take_results, NULL);
+		} else if (is(word, "event")) {
+			int own = raw_fd;
+
+			/* A timeout ends the process. */
+			printf("waiting for%s\n", pattern);
+			for (raw_fd = events; raw_receive(take_reply, out) && !reply_matches();)
+				;
+			raw_fd = own;
+		} else if (word) {
+			request(word);
+		}
+	}
+	return failures > 0;
+}
