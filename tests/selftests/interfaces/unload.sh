@@ -52,6 +52,25 @@ unload_cases() { # description timeout_ms
 
 cancel_checks() { leaves_nothing 1 comes_and_goes use=checks && was_logged 'checks done'; }
 
+pending_is() { comes_true 60 is "$1" field 1 pending; } # count
+
+killed_caller() {
+	mark_log
+	nsenter --net=/run/netns/n1 insmod /paxos_unload.ko use=wait &
+	pending_is 1 && kill -9 $! || return
+	wait $!
+	was_logged 'the barrier returns -4$' && rmmod paxos_unload && pending_is 0
+}
+
+surveyed() { # regex
+	mark_log
+	at 1 insmod /paxos_survey.ko && rmmod paxos_survey && was_logged "$1"
+}
+
+reaches_running_nodes() {
+	stop_node 3 && comes_true 60 surveyed '3 members; reaches node 2: 1, node 3: 0, node 9: 0'
+}
+
 # Busybox's insmod tries a second time, and then finds no group.
 learner_of_deleted_group() {
 	mark_log
@@ -140,9 +159,16 @@ ok "a freed pin crashes neither an unload nor a deletion" freed_pin
 ok "an ended learner is freed, and later fails to start again" ended_learner
 ok "unload that module" rmmod paxos_release
 unload_cases "with a quorum" 10000
-ok "stop the other nodes" eval 'stop_node 2 && stop_node 3'
+ok "an exit leaves only a pin" leaves 'learners 0, machines 0, pins 1' 1 comes_and_goes use=pin
+ok "an exit leaves only a machine" leaves 'machines 1, pins 0' 1 comes_and_goes use=machine
+ok "a module sees which members this node reaches" reaches_running_nodes
+ok "stop the other node" stop_node 2
 ok "the example is unloaded without a quorum" follower_leaves_alone
 unload_cases "without a quorum" 1000
+ok "a cancellation in a callback makes its requests time out" \
+	leaves_nothing 1 comes_and_goes use=expiry
+ok "cancelled requests do not stay queued" pending_is 0
+ok "nor does the request of a caller that is killed" killed_caller
 ok "a failed init leaves the learner of a deleted group" learner_of_deleted_group
 ok "stop the machine's group" px 1 group del sm
 ok "no callback ran in a module that was gone" no_warning

@@ -511,6 +511,45 @@ static void check_mistakes(void)
 	paxos_group_put(reserved);
 }
 
+static int propose_as(const void *value, size_t length, u64 client, u64 sequence)
+{
+	struct paxos_proposal proposal = {
+		.value = value, .length = length, .client = client, .sequence = sequence,
+		.timeout = TIMEOUT,
+	};
+
+	return count_request(paxos_propose_async(group, &proposal, GFP_KERNEL, answered, NULL));
+}
+
+#define EXPECT(call, wanted) do {						\
+	int result = call;							\
+										\
+	if (result != (wanted))							\
+		pr_err("%s FAILED: it returned %d\n", #call, result);		\
+} while (0)
+
+static void check_arguments(void)
+{
+	static const char name[] = "the_longest_name_has_31_bytes.-";
+	static u8 longest[PAXOS_VALUE_MAX];
+	const u64 limit = 1ull << 62;
+
+	EXPECT(propose_as(longest, sizeof(longest), 0, 0), 0);
+	EXPECT(propose_as(NULL, 1, 0, 0), -EINVAL);
+	EXPECT(propose_as("x", 1, 1, 0), -EINVAL);
+	EXPECT(propose_as("x", 1, 0, 1), -EINVAL);
+	EXPECT(propose_as("x", 1, 1, PAXOS_ORDERED), -EINVAL);
+	EXPECT(paxos_snapshot_installed(group, limit), -EINVAL);
+	EXPECT(paxos_claim_set(group, name, limit, TIMEOUT, NULL), -EINVAL);
+	EXPECT(paxos_claim_del(group, name, TIMEOUT), -ENOENT);
+	EXPECT(paxos_claim_del(group, "a_name_of_32_bytes_is_too_long..", TIMEOUT), -EINVAL);
+	EXPECT(paxos_claim_del(group, NULL, TIMEOUT), -EINVAL);
+	EXPECT(paxos_group_pin(group, &(struct paxos_user) {}), -EINVAL);
+	EXPECT(paxos_group_pin(group, &(struct paxos_user) { .name = "" }), -EINVAL);
+	EXPECT(run_learner(&learner_ops, 0), -EINVAL);
+	EXPECT(run_learner(NULL, 1), -EINVAL);
+}
+
 /* Readers lose the slot only when the superblocks are written, after the trim has returned. */
 static int trim_first_slot(void)
 {
@@ -561,6 +600,7 @@ static int __init contexts_init(void)
 	run_own_contexts();
 	check_full_queue();
 	check_mistakes();
+	check_arguments();
 	err = register_pernet_subsys(&net_ops);
 	if (err)
 		goto release;

@@ -35,6 +35,9 @@ static int print_members(struct paxos_group *group)
 	for (i = 0; i < count; i++)
 		pr_info("member %u %s %s\n", members[i].node,
 			members[i].voter ? "voter" : "learner", members[i].up ? "up" : "down");
+	pr_info("%d members; reaches node 2: %d, node 3: %d, node 9: %d\n", count,
+		paxos_group_reaches(group, 2), paxos_group_reaches(group, 3),
+		paxos_group_reaches(group, 9));
 	return min(count, 0);
 }
 

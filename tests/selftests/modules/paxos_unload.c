@@ -16,7 +16,7 @@
 
 static char *use = "";
 module_param(use, charp, 0444);
-MODULE_PARM_DESC(use, "any of proposals, barriers, learner, machine, pin, deletion and checks");
+MODULE_PARM_DESC(use, "any of proposals, barriers, learner, machine, pin, deletion, checks, expiry and wait");
 
 static bool fail, owned, cancel;
 module_param(fail, bool, 0444);
@@ -173,6 +173,32 @@ static void check_cancel(void)
 	pr_info("checks done\n");
 }
 
+static void timed_out(void *ctx, int err, u64 slot)
+{
+	struct chain *chain = ctx;
+
+	atomic_dec(&chain->unanswered);
+	complete(&entered);
+}
+
+static void cancel_first_chain(void *ctx, int err, u64 slot)
+{
+	paxos_cancel(group, timed_out, &chains[0]);
+}
+
+/* Without a quorum, only the cancellation in a callback can end the request early. */
+static void check_expiry(void)
+{
+	check(!submit(&chains[1], timed_out) && !submit(&chains[0], timed_out) &&
+	      !paxos_barrier_async(group, 1, NULL, GFP_KERNEL, cancel_first_chain, NULL),
+	      "requests are accepted");
+	check(wait_for_completion_timeout(&entered, 30 * HZ), "the selected request times out");
+	check(!wait_for_completion_timeout(&entered, HZ / 10) && atomic_read(&chains[1].unanswered),
+	      "the other request is left alone");
+	paxos_cancel(group, timed_out, NULL);
+	paxos_cancel(group, cancel_first_chain, NULL);
+}
+
 static int start(void)
 {
 	static struct paxos_user user = { .name = KBUILD_MODNAME };
@@ -181,6 +207,10 @@ static int start(void)
 
 	if (strstr(use, "checks"))
 		check_cancel();
+	if (strstr(use, "expiry"))
+		check_expiry();
+	if (strstr(use, "wait"))
+		pr_info("the barrier returns %d\n", paxos_barrier(group, 600 * HZ, NULL));
 	if (strstr(use, "machine")) {
 		open = paxos_machine_open(current->nsproxy->net_ns, "sm", &machine_ops, NULL);
 		if (IS_ERR(open))
