@@ -171,6 +171,39 @@ numbers_of_namespaces() {
 	return $status
 }
 
+box=/sys/fs/cgroup/box
+
+# memory.current also counts up to 256 KiB that each CPU has charged in advance.
+box_kib() { echo $(($(<$box/memory.current) >> 10)); }
+box_is_almost_empty() { (($(box_kib) < 1500)); }
+
+# The values have 5,600 KiB.  The host's group keeps the module's cache of buffers enabled.
+pays_for_its_group() { # command that enters the container
+	local kib before
+	before=$(box_kib)
+	for kib in 8 12 16 20 24 28 32; do
+		"$@" /selftests/sockets commit in 1 40 $((kib << 10)) || return
+	done
+	is paxos/in eval "sed 's,.*,/proc/&/comm,' $box/cgroup.procs | xargs grep -h ^paxos" &&
+		(($(box_kib) > before + 4000)) && "$@" paxosctl group del in &&
+		comes_true 30 box_is_almost_empty
+}
+
+confined_group() {
+	local pid status
+	[ -e /sys/fs/cgroup/cgroup.procs ] || mount -t cgroup2 none /sys/fs/cgroup
+	echo +memory >/sys/fs/cgroup/cgroup.subtree_control && mkdir $box &&
+		comes_true 30 paxosctl format /dev/vdb --cluster new --node 1 --voters 1 --force || return
+	: >/tmp/said
+	(echo $BASHPID >$box/cgroup.procs && as $users unshare -U -r -n sh /tmp/inside) >/tmp/said 2>&1 &
+	comes_true 60 grep -q ^pid /tmp/said && pid=$(sed -n 's/^pid //p' /tmp/said) || return
+	pays_for_its_group nsenter -t "$pid" -n
+	status=$?
+	echo "charged: $(box_kib) KiB"
+	kill "$pid"
+	comes_true 30 rmdir $box && return $status
+}
+
 # Whose snapshots are in place of the log has to say so.
 trims_too() {
 	refuses 2 'or a group with gid-snapshots' member paxosctl trim kv 1 || return
@@ -208,6 +241,7 @@ if [ "$size" != small ]; then
 	ok "gid: a group of users that is not there" unknown_names
 	ok "gid: members in a user namespace of their own, and others in theirs" in_user_namespace
 	ok "gid: numbers are those of the user namespace" numbers_of_namespaces
+	ok "gid: a container's group runs in its cgroup, and is charged to it until it stops" confined_group
 fi
 ok "gid: members trim a group that has gid-snapshots" trims_too
 ok "gid: what is not shared is root's alone" not_shared
