@@ -49,20 +49,22 @@ blocked_follower_is_not_healthy() {
 begin "a lossy link"
 ok "a leader with 30% loss hands over" bad_link_hands_over loss impair loss 30%
 repair
-begin "a long delay"
-ok "a leader with 300 ms of delay hands over" bad_link_hands_over delay impair delay 150ms
-repair
-begin "a thin link"
-ok "a leader with 1 Mbit/s hands over" bad_link_hands_over bandwidth impair rate 1mbit
-repair
-begin "a size limit"
-ok "a leader whose port drops large frames hands over" \
-	bad_link_hands_over size-limit limit_frames 1100 1
-limit_frames 1500 1
-begin "a size limit on a follower"
-ok "a follower whose port drops large frames is not healthy" blocked_follower_is_not_healthy
-begin "a size limit everywhere"
-ok "if all ports drop large frames, no node is healthy" blocked_group_is_not_healthy
-limit_frames 1500 1 2 3
+if thorough; then
+	begin "a long delay"
+	ok "a leader with 300 ms of delay hands over" bad_link_hands_over delay impair delay 150ms
+	repair
+	begin "a thin link"
+	ok "a leader with 1 Mbit/s hands over" bad_link_hands_over bandwidth impair rate 1mbit
+	repair
+	begin "a size limit"
+	ok "a leader whose port drops large frames hands over" \
+		bad_link_hands_over size-limit limit_frames 1100 1
+	limit_frames 1500 1
+	begin "a size limit on a follower"
+	ok "a follower whose port drops large frames is not healthy" blocked_follower_is_not_healthy
+	begin "a size limit everywhere"
+	ok "if all ports drop large frames, no node is healthy" blocked_group_is_not_healthy
+	limit_frames 1500 1 2 3
+fi
 begin "end of links"
 ok "no kernel warning" no_warning
