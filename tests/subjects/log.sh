@@ -18,8 +18,8 @@ part ci realtime 96 - "Keys, flushes per commit, hibernation, and every reason f
 	selftests stock full 1500 "load keys flushes sleep why"
 part ci recovery 100 - "Operator mistakes, claims, channels, health, hand-overs, routes and reports." \
 	in_guest stock full 1500 "recovery addresses claims channels health handover routes reports" --virtual-time
-part ci networks 70 - "Path MTUs, a bad link, two networks, hung disks and repeated commands." \
-	in_guest stock full 1500 "mtu stalls admin links networks" --virtual-time --file /usr/sbin/nft:/bin/
+part ci networks 70 - "Path MTUs, two networks, hung disks and repeated commands." \
+	in_guest stock full 1500 "mtu stalls admin networks" --virtual-time --file /usr/sbin/nft:/bin/
 part ci speed 40 - "A commit costs no more than the baseline allows." with_module stock tests/bench/run quick
 part release cluster-long 300 - "The cluster tests and the interfaces with higher counts." \
 	selftests stock "$(sized lab long)" "$(sized 2400 25000)" "$cluster_files $interface_files teardown"

@@ -10,13 +10,18 @@ checks_say() { # status text node...
 
 large_values() { px "$1" -t 20 bench kv --clients 2 --size 2048 --rate 10 --seconds "$2" >/dev/null; }
 
+# Under random loss, each link is judged at its own time.
+links_are_named() { # fault
+	checks_say 0 "bad link 1-2: $1" 2 3 &&
+		refuses 0 "from=\"3\",to=\"1\",fault=\"$1\"} 1" px 2 stats kv --prometheus
+}
+
 # bad_link_hands_over FAULT COMMAND...: the command impairs the link of node 1, which leads.
 bad_link_hands_over() {
 	anew 3 && lead 1 || return
 	"${@:2}" && large_values 3 8 && says 2 field 2 leader &&
 		is false field 1 slow_disk &&
-		px 3 -t 0.2 propose kv "after the hand-over" && checks_say 0 "bad link 1-2: $1" 2 3 &&
-		refuses 0 "from=\"3\",to=\"1\",fault=\"$1\"} 1" px 2 stats kv --prometheus
+		px 3 -t 0.2 propose kv "after the hand-over" && comes_true 30 links_are_named "$1"
 }
 
 impair() { # netem's options; for both directions of node 1's link
@@ -49,22 +54,20 @@ blocked_follower_is_not_healthy() {
 begin "a lossy link"
 ok "a leader with 30% loss hands over" bad_link_hands_over loss impair loss 30%
 repair
-if thorough; then
-	begin "a long delay"
-	ok "a leader with 300 ms of delay hands over" bad_link_hands_over delay impair delay 150ms
-	repair
-	begin "a thin link"
-	ok "a leader with 1 Mbit/s hands over" bad_link_hands_over bandwidth impair rate 1mbit
-	repair
-	begin "a size limit"
-	ok "a leader whose port drops large frames hands over" \
-		bad_link_hands_over size-limit limit_frames 1100 1
-	limit_frames 1500 1
-	begin "a size limit on a follower"
-	ok "a follower whose port drops large frames is not healthy" blocked_follower_is_not_healthy
-	begin "a size limit everywhere"
-	ok "if all ports drop large frames, no node is healthy" blocked_group_is_not_healthy
-	limit_frames 1500 1 2 3
-fi
+begin "a long delay"
+ok "a leader with 300 ms of delay hands over" bad_link_hands_over delay impair delay 150ms
+repair
+begin "a thin link"
+ok "a leader with 1 Mbit/s hands over" bad_link_hands_over bandwidth impair rate 1mbit
+repair
+begin "a size limit"
+ok "a leader whose port drops large frames hands over" \
+	bad_link_hands_over size-limit limit_frames 1100 1
+limit_frames 1500 1
+begin "a size limit on a follower"
+ok "a follower whose port drops large frames is not healthy" blocked_follower_is_not_healthy
+begin "a size limit everywhere"
+ok "if all ports drop large frames, no node is healthy" blocked_group_is_not_healthy
+limit_frames 1500 1 2 3
 begin "end of links"
 ok "no kernel warning" no_warning
