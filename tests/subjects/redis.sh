@@ -109,8 +109,7 @@ redis_transfers() {
 
 # The newest servers find their libraries by their own path.
 redis_containment() {
-	local product directory clock=userspace/redis/build/wrongclock.so files=()
-	cc -shared -fPIC -o $clock tests/redis/lib/wrongclock.c || return
+	local product directory files=()
 	for product in redis valkey; do
 		if directory=$(tests/redis/lib/server.sh $product-newest); then
 			files+=(--file "$directory/conda/bin/$product-server:/$product/bin/redis-server"
@@ -121,7 +120,7 @@ redis_containment() {
 		fi
 	done
 	redis_selftests lab 3600 "redis-containment redis-switch redis-time" --virtual-time \
-		--file $clock:/ "${files[@]}"
+		--file userspace/redis/build/wrongclock.so:/ "${files[@]}"
 }
 
 redis_tests_of() { # server, program
