@@ -6,8 +6,9 @@
 part check quick 41 - "A key-value server stays linearizable through faults. The conformance suite." \
 	library_tests full 900 "conformance campaign"
 part check backend 3 host,docs "The installed test backend: the guide's tests and the conformance suite." \
-	tests/library/backend/run
-part check database 4 host "The SQLite example on the test backend." tests/library/database/run
+	flock userspace tests/library/backend/run
+part check database 4 host "The SQLite example on the test backend." \
+	flock userspace tests/library/database/run
 part ci model 40 host,background "Limits, errors and 60 seeds of faults on a model of the kernel." \
 	flock tests/library make -s -C tests/library check
 part ci installed 65 docs "The installed examples and the Python binding work on the sandbox." \

@@ -6,7 +6,7 @@
 part release replica 180 background "The simulator and the unit tests catch bugs in the core and the lock machine." \
 	make -s -C tests/sim mutants
 part release journal 120 background "The journal's unit tests catch bugs in kmod/disk." \
-	tests/lab/run-mutants tests/kunit/disk/disk.mutants
+	flock tests/kunit/disk tests/lab/run-mutants tests/kunit/disk/disk.mutants
 part release library 120 background,docs "Bugs in libpaxos, in its test backend and in paxosctl." library_mutants
 part release locks 340 - "The lock tests catch bugs in the module." tests/locks/mutants/run
 part release slab 120 - "The guest of log/selftests exposes a write to freed memory, and a leak." slab_mutants

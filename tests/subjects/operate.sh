@@ -26,4 +26,5 @@ part release commands 90 - "Seeded procedure commands with each kind of applicat
 part release outcomes-long 270 - "More seeded faults, in groups of many shapes and with each application." \
 	"${operator_run[@]}" --faults $(sized "1-10 77 185" 1-200) 206 224 242 276 811 8014
 part release bpftrace 55 - "The tracing scripts run under Debian's bpftrace." tests/system/bpftrace
-part release alerts 10 - "promtool accepts the metrics, and the alert rules pass their tests." tests/system/alerts
+part release alerts 10 - "promtool accepts the metrics, and the alert rules pass their tests." \
+	flock userspace tests/system/alerts

@@ -14,7 +14,7 @@ part ci fuzz 50 - "Hostile messages, peers, disks and configuration files." \
 part release salvage 150 background "Salvage after a zeroed block on each of three disks, and its mutants." \
 	salvage_tests
 
-core_tests() { make -s -C tests/kunit user && make -s -C tests/kunit/disk check; }
+core_tests() { make -s -C tests/kunit user && flock tests/kunit/disk make -s -C tests/kunit/disk check; }
 
 salvage_tests() {
 	flock userspace make -s -C userspace tests/test_salvage &&
