@@ -25,7 +25,7 @@ part release health 40 - "Health checks are right in an election, under load and
 part release enroll 60 - "create, join and a restore with libpaxos programs." library_tests full 600 "enroll restore"
 part release saturation 40 - "A load that saturates the CPU makes no host unable to serve." \
 	in_guest stock full 600 ../library/saturation --file tests/library/guest:/library
-part release powercuts 500 - "The key-value and SQLite examples survive power cuts." library_power_cuts
+part release powercuts 500 docs "The key-value and SQLite examples survive power cuts." library_power_cuts
 part bench sqlite-scale 250 - "Restarts and snapshot pauses of the SQLite example with 50 and 500 MB." \
 	with_module stock tests/library/system/sqlite scale
 

@@ -28,7 +28,7 @@ part release tie-breaker 60 history "Claims and a tie-breaker beside 0.2.0." \
 part release machine 100 history "A state machine is upgraded from 0.4.0 and from the previous release." \
 	each "0.4.0 $previous" with_module stock tests/system/upgrade/machine
 part release locks 440 history "Locks work during and after upgrades." lock_upgrades
-part release library 200 history "Released programs and directories of libpaxos, and 80 submitters." \
+part release library 200 docs,history "Released programs and directories of libpaxos, and 80 submitters." \
 	library_upgrades
 
 build_released_consumer() { # release, directory with Module.symvers, output directory
