@@ -26,7 +26,7 @@
 # make soak MINUTES=n   simulate clusters with new seeds
 # make mutants          check that the tests catch deliberate protocol bugs
 # make fuzz SECONDS=n   run each fuzz target for that long
-# make bench            measure performance; BASELINE=write records a new baseline
+# make bench            run all measurements; TIER=log/peers BASELINE=write records a new baseline
 # make profile          count the instructions of a commit by function
 
 # The running kernel's headers, else the newest that are installed.
