@@ -163,6 +163,10 @@ examples := Makefile $(notdir $(wildcard examples/*.c examples/*.py)) \
 update_cache = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(LDCONFIG))
 systemctl = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(SYSTEMCTL) $1 || :)
 units := paxos@.service paxos-shutdown.service paxos-metrics.service paxos-metrics.timer
+set_paths = sed 's,@sbindir@,$(sbindir),; s,@libexecdir@,$(libexecdir),'
+# $(call generate,MODE,FILE) COMMAND installs the command's output.  It needs no file in the tree,
+# so several installations can run at once.
+generate = install -D -m $1 /dev/null $(DESTDIR)$2 && >$(DESTDIR)$2
 
 install-library: lib
 	$(MAKE) -C lib install DESTDIR=$(DESTDIR) prefix=$(prefix) libdir=$(libdir) \
@@ -176,7 +180,7 @@ install-library: lib
 	done
 
 # Members of a group's gid have no sbin in their PATH. Where both are one folder, there it is.
-install: $(tool) install-library | build
+install: $(tool) install-library
 	install -D -m 0755 $(tool) $(DESTDIR)$(sbindir)/paxosctl
 	install -d -m 0755 $(DESTDIR)$(bindir)
 	[ $(DESTDIR)$(bindir) -ef $(DESTDIR)$(sbindir) ] || \
@@ -193,23 +197,19 @@ install: $(tool) install-library | build
 		done; \
 	done
 	for at in $(completions); do \
-		$(tool) completion $${at%%:*} >build/completion && \
-		install -D -m 0644 build/completion $(DESTDIR)$${at#*:} || exit; \
+		$(call generate,0644,$${at#*:}) $(tool) completion $${at%%:*} || exit; \
 	done
 	install -d -m 0755 $(DESTDIR)$(unitdir) $(DESTDIR)$(sysconfdir)/paxos
-	for file in $(units) stop-groups; do \
-		sed 's,@sbindir@,$(sbindir),; s,@libexecdir@,$(libexecdir),' \
-			contrib/systemd/$$file.in >build/$$file || exit; \
+	for file in $(units); do \
+		$(call generate,0644,$(unitdir)/$$file) $(set_paths) contrib/systemd/$$file.in || exit; \
 	done
-	install -m 0644 $(addprefix build/,$(units)) $(DESTDIR)$(unitdir)
-	install -D -m 0755 build/stop-groups $(DESTDIR)$(libexecdir)/paxos/stop-groups
+	$(call generate,0755,$(libexecdir)/paxos/stop-groups) $(set_paths) contrib/systemd/stop-groups.in
 	install -d -m 0755 $(DESTDIR)$(unitdir)/sysinit.target.wants
 	ln -sf ../paxos-shutdown.service $(DESTDIR)$(unitdir)/sysinit.target.wants/
 	$(call systemctl,daemon-reload)
 	$(call systemctl,start paxos-shutdown.service)
 	install -D -m 0644 -t $(DESTDIR)$(sysconfdir)/needrestart/conf.d contrib/needrestart/paxos.conf
-	sed 's,@sbindir@,$(sbindir),' contrib/udev/61-paxos.rules.in >build/61-paxos.rules
-	install -D -m 0644 -t $(DESTDIR)$(udevrulesdir) build/61-paxos.rules
+	$(call generate,0644,$(udevrulesdir)/61-paxos.rules) $(set_paths) contrib/udev/61-paxos.rules.in
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/prometheus contrib/prometheus/alerts.yml
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/ansible contrib/ansible/group.yml
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/systemd contrib/systemd/lock.conf
