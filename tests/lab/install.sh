@@ -106,6 +106,9 @@ fmt -w 78 <<<"  ${missing[*]}"
 [ "$(id -u)" = 0 ] || die "installing them requires root; run: sudo $0 $*"
 
 echo "install.sh: installing them"
+# Parts may install packages at the same time, and apt-get update does not wait for its lock.
+exec 9<"$0"
+flock 9
 apt update || die "apt-get update failed: check the network and /etc/apt"
 apt install --no-install-recommends "${missing[@]}" >/dev/null ||
 	die "apt-get could not install these packages"
