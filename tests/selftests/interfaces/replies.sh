@@ -177,8 +177,9 @@ two_voters() {
 	EOF
 }
 
+# Node 3 is stopped during its removal.  If it learned of that, it might send nothing to refuse.
 third_node() {
-	ask <<-EOF
+	ask <<-EOF || return
 	$(add_node c 3)
 	peer_add group=c node=1 address=127.0.0.1:7401
 	member_change group=a member_op=1 node=3 address=127.0.0.1:7403 timeout_ms=3600000
@@ -187,8 +188,13 @@ third_node() {
 	event => group=a event{ type=8 $stamp slot=[1-9]* }
 	until status group=c => ... role=4 state=3 ... given_address=127.0.0.1:7401 \
 		recorded_address=127.0.0.1:7401 recorded_up=? ...
+	group_del group=c
 	member_change group=a member_op=3 node=3 timeout_ms=3600000
 	results 1 => cookie=0 error=0 ...
+	EOF
+	ask <<-EOF
+	$(add_node c 3)
+	peer_add group=c node=1 address=127.0.0.1:7401
 	event => group=a event{ type=10 $stamp node=3 why=that id was removed }
 	until status group=a => ... stray{ kind=3 count=[1-9]* ago_ms=* address=127.0.0.1:7403 node=3 \
 		why=that id was removed refusal=* } ...
