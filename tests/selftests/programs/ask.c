@@ -7,7 +7,7 @@
  *				send a request; by default, it only has to succeed.  With "until",
  *				repeat it until the reply matches
  *	results COUNT => PATTERN	read that many results of queued commands
- *	event => PATTERN	skip events until one matches
+ *	event => PATTERN	wait until an event of this run matches
  *	socket NUMBER		use another socket from here on
  *
  * An attribute is "flag", "name=value" or "name{ ATTRIBUTE... }".  The value "#N" is N bytes long.
@@ -27,6 +27,7 @@
 #include "raw.h"
 
 #define PATIENCE_S	30
+#define EVENTS_MAX	1000
 
 /* In the order of their numbers.  The @type of a nest is the @set of its attributes. */
 static const struct name {
@@ -237,6 +238,26 @@ static void request(char *word)
 		exit(1);
 }
 
+/* The order of events depends on timing, so earlier ones count too.  A timeout ends the process. */
+static void await_event(void)
+{
+	static char *seen[EVENTS_MAX];
+
+	printf("waiting for%s\n", pattern);
+	for (int i = 0; i < EVENTS_MAX; i++) {
+		if (!seen[i]) {
+			raw_receive(take_reply, out);
+			fputc('\0', out);
+			rewind(out);
+			seen[i] = strdup(reply);
+		}
+		if (matches(pattern, seen[i]))
+			return;
+	}
+	printf("none of %d events matches\n", EVENTS_MAX);
+	exit(1);
+}
+
 int main(void)
 {
 	char *line = NULL, *arrow, *word;
@@ -267,10 +288,8 @@ int main(void)
 		} else if (is(word, "event")) {
 			int own = raw_fd;
 
-			/* A timeout ends the process. */
-			printf("waiting for%s\n", pattern);
-			for (raw_fd = events; raw_receive(take_reply, out) && !reply_matches();)
-				;
+			raw_fd = events;
+			await_event();
 			raw_fd = own;
 		} else if (word) {
 			request(word);
