@@ -87,8 +87,9 @@ put_images() {
 begin() {
 	anew 3 || return
 	lines_of "a value to flip, of many in a batch" 60 | px 1 -t 60 propose kv --lines >/dev/null
+	# Node 3 proposes, or it could lag behind the other two and write several values at once.
 	lines_of "propose kv 'a value to flip, alone in its batch" 40 | sed "s/$/'/" |
-		px 2 -B - >/dev/null
+		px 3 -B - >/dev/null
 	same_logs 3 && px 3 learn kv --raw >/tmp/reference && stop_cluster 3 && take_images &&
 		find_structures
 }
