@@ -88,6 +88,17 @@ def exit_on_signals():
             signal.signal(number, lambda number, _: sys.exit(128 + number))
 
 
+STATE, STARTED = 0, 19  # in process_status()
+
+
+def process_status(pid):
+    """The fields of /proc/PID/stat after the name; empty if the process is gone."""
+    try:
+        return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    except OSError:
+        return []
+
+
 def quoted(text):
     """Text as one word of the guest's shell, on one line."""
     escapes = {"\\": "\\\\", "'": "\\'", "\n": "\\n", "\t": "\\t", "\r": "\\r"}
@@ -133,7 +144,7 @@ class Guest:
             process = subprocess.Popen(prefix + command, stdin=subprocess.DEVNULL, stdout=output,
                                        stderr=output, **OWN_PROCESS_GROUP)
         self.lab.children.append(process)
-        (self.dir / "pid").write_text(str(process.pid))
+        (self.dir / "pid").write_text(f"{process.pid} {process_status(process.pid)[STARTED]}")
 
     def wait(self, timeout_s=BOOT_TIMEOUT_S):
         """Wait until its agent answers."""
@@ -145,7 +156,7 @@ class Guest:
 
     def kill(self):
         """Power off: QEMU ends at once."""
-        pid = self._pid()
+        pid, _ = self._process()
         while self.alive():
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
@@ -156,18 +167,16 @@ class Guest:
                 process.wait()
 
     def alive(self):
-        """Is this guest's own QEMU there (and not a later process of its number)?"""
-        try:
-            command = pathlib.Path(f"/proc/{self._pid()}/cmdline").read_bytes()
-        except OSError:
-            return False
-        return os.fsencode(self.dir) in command
+        """Is this guest's own QEMU running, and not a later process with its pid?"""
+        # The command line cannot tell, because it is empty during each exec().
+        pid, started = self._process()
+        fields = process_status(pid)
+        return bool(fields) and fields[STATE] not in "ZX" and int(fields[STARTED]) == started
 
     def processor_s(self):
         """What its QEMU has taken of the host's processors, in seconds."""
-        try:
-            fields = pathlib.Path(f"/proc/{self._pid()}/stat").read_text().rpartition(")")[2].split()
-        except OSError:
+        fields = process_status(self._process()[0])
+        if not fields:
             return 0
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
@@ -302,11 +311,13 @@ class Guest:
             "-device", device.format(f"b{index}") + unmerged,
         ]
 
-    def _pid(self):
+    def _process(self):
+        """The pid and start time of its latest QEMU."""
         try:
-            return int((self.dir / "pid").read_text())
+            pid, started = (self.dir / "pid").read_text().split()
         except OSError:
-            return 0
+            return 0, 0
+        return int(pid), int(started)
 
     @contextlib.contextmanager
     def _lock(self):
