@@ -64,6 +64,7 @@ static void set_route(struct paxos_replica *r, int relay)
 	struct paxos_detour *d = &r->detour;
 
 	d->active = relay >= 0;
+	d->interrupted = false;
 	if (d->active)
 		d->relay = relay;
 	d->changed_us = r->now_us;
@@ -112,6 +113,7 @@ static void rotate_relay(struct paxos_replica *r, unsigned int relay)
 {
 	struct paxos_detour *d = &r->detour;
 
+	d->interrupted |= d->active;
 	d->active = false;
 	if (!paxos_detour_overdue(r, relay))
 		return;
@@ -142,6 +144,9 @@ void paxos_detour_tick(struct paxos_replica *r)
 	}
 	if (r->source.node)
 		return;
+	/* A lossy link sometimes seems cut.  The survey then needs time to measure it again. */
+	if (d->interrupted)
+		set_route(r, d->relay);
 	due_us = track_waiting(r) + patience_us(r, leader);
 	overdue = r->drained_us >= due_us;
 	if (!d->active) {

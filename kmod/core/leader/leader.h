@@ -203,7 +203,8 @@ struct paxos_distance {
 struct paxos_detour {
 	u64 ballot;			/* of the leader that the other fields apply to */
 	bool active;			/* requests and slots go through @relay */
-	bool starved;			/* they were long overdue on the direct link */
+	bool interrupted;		/* it was active when the direct link was cut */
+	bool starved;			/* requests were long overdue on the direct link */
 	u8 relay;			/* the member that was chosen last */
 	u8 backoff;			/* the number of recent detours that did not help */
 	u64 changed_us;			/* the last change of the route or the leader */

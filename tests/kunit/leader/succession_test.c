@@ -538,6 +538,33 @@ static void overdue_requests_take_a_detour(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, leader(lab), A);
 }
 
+/* Returns the next hop of B after its link to the leader A was cut for a while. */
+static int next_hop_after_outage(struct lab *lab)
+{
+	struct paxos_replica *r = lab->node[B].replica;
+	u32 ms;
+
+	lab->cut[B] = paxos_bit(A);
+	lab_live(lab, 6000);
+	lab->cut[B] = 0;
+	for (ms = 0; ms < 2000 && !paxos_linked(r, A); ms += 25)
+		lab_live(lab, 25);
+	lab_live(lab, 100);
+	return paxos_pending_next_hop(r);
+}
+
+static void a_detour_resumes_after_an_outage_of_the_link(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	lab_propose(lab, B, "v", 1);
+	lose_for(lab, 1500, paxos_bit(B), paxos_bit(A), PAXOS_FORWARD);
+	KUNIT_EXPECT_EQ(test, next_hop_after_outage(lab), C);
+	lab_live(lab, 5100);
+	KUNIT_EXPECT_EQ(test, paxos_pending_next_hop(lab->node[B].replica), A);
+	KUNIT_EXPECT_EQ(test, next_hop_after_outage(lab), A);
+}
+
 static void a_one_way_link_is_bypassed_before_a_request_is_overdue(struct kunit *test)
 {
 	struct lab *lab = led_by(test, 3, A);
@@ -680,6 +707,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(every_voter_gets_a_turn_after_stalls),
 	KUNIT_CASE(a_removed_leader_hands_over),
 	KUNIT_CASE(overdue_requests_take_a_detour),
+	KUNIT_CASE(a_detour_resumes_after_an_outage_of_the_link),
 	KUNIT_CASE(a_one_way_link_is_bypassed_before_a_request_is_overdue),
 	KUNIT_CASE(a_node_without_a_link_to_the_leader_tries_each_relay),
 	KUNIT_CASE(a_faulty_relay_is_the_last_resort),
