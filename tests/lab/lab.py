@@ -144,7 +144,8 @@ class Guest:
             process = subprocess.Popen(prefix + command, stdin=subprocess.DEVNULL, stdout=output,
                                        stderr=output, **OWN_PROCESS_GROUP)
         self.lab.children.append(process)
-        (self.dir / "pid").write_text(f"{process.pid} {process_status(process.pid)[STARTED]}")
+        (self.dir / "pid.new").write_text(f"{process.pid} {process_status(process.pid)[STARTED]}")
+        (self.dir / "pid.new").replace(self.dir / "pid")
 
     def wait(self, timeout_s=BOOT_TIMEOUT_S):
         """Wait until its agent answers."""
