@@ -64,7 +64,6 @@ static void set_route(struct paxos_replica *r, int relay)
 	struct paxos_detour *d = &r->detour;
 
 	d->active = relay >= 0;
-	d->interrupted = false;
 	if (d->active)
 		d->relay = relay;
 	d->changed_us = r->now_us;
@@ -144,9 +143,12 @@ void paxos_detour_tick(struct paxos_replica *r)
 	}
 	if (r->source.node)
 		return;
-	/* A lossy link sometimes seems cut.  The survey then needs time to measure it again. */
-	if (d->interrupted)
-		set_route(r, d->relay);
+	/* A lossy link sometimes seems one-way.  The survey then needs time to measure it again. */
+	if (d->interrupted) {
+		d->interrupted = false;
+		d->active = true;
+		d->needed_us = r->now_us;
+	}
 	due_us = track_waiting(r) + patience_us(r, leader);
 	overdue = r->drained_us >= due_us;
 	if (!d->active) {

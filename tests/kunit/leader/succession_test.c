@@ -538,7 +538,7 @@ static void overdue_requests_take_a_detour(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, leader(lab), A);
 }
 
-/* Returns the next hop of B after its link to the leader A was cut for a while. */
+/* Returns the next hop of B after the leader A has not heard it for a while. */
 static int next_hop_after_outage(struct lab *lab)
 {
 	struct paxos_replica *r = lab->node[B].replica;
