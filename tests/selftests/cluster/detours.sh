@@ -68,8 +68,8 @@ queued_leader_yields() {
 		as_good_as_cut v1 2 --clients 1 --size 100
 }
 
-# bypasses COMMAND...: the command impairs a switch that only nodes 1 and 2 use.
-bypasses() {
+# A switch that only nodes 1 and 2 use.
+add_switch() {
 	local i
 	ip link add br2 up type bridge || return
 	for i in 1 2; do
@@ -77,7 +77,12 @@ bypasses() {
 			at $i ip link set eth2 up gso_max_segs 1 &&
 			at $i ip route add 10.1.0.$((3 - i))/32 dev eth2 src 10.1.0.$i || return
 	done
-	with_tie_breaker && "$@" && as_good_as_cut br2 2 --clients 2 --size 16384 && is 1 field 1 leader
+}
+
+# bypasses COMMAND...: the command impairs that switch.
+bypasses() {
+	add_switch && with_tie_breaker && "$@" &&
+		as_good_as_cut br2 2 --clients 2 --size 16384 && is 1 field 1 leader
 }
 
 impair_switch() {
@@ -94,14 +99,26 @@ leader_stays() {
 	((count > $2)) && is "$ballot" field 1 ballot
 }
 
-removal_does_not_pause() {
+# no_pause: the bench in the background has no slow commit.
+no_pause() {
 	local longest
-	three_voters && netem 3 off || return
-	px 3 -j bench kv --clients 1 --rate 50 --seconds 4 >/tmp/bench &
-	sleep 1 && px 1 member remove kv 1 && wait $! || return
-	longest=$(json_value max "$(</tmp/bench)")
+	wait $! && longest=$(json_value max "$(</tmp/bench)") || return
 	note "the slowest commit took $longest us"
 	((longest < 100000))
+}
+
+detour_outlasts_outage() {
+	add_switch && with_tie_breaker && impair_switch loss 30% &&
+		chosen 2 8 --clients 2 --rate 10 --size 16384 || return
+	px 2 -j bench kv --clients 2 --rate 10 --size 16384 --seconds 9 >/tmp/bench &
+	sleep 1 && tc qdisc replace dev x1 root netem loss 100% &&
+		sleep 2 && impair_switch loss 30% && no_pause
+}
+
+removal_does_not_pause() {
+	three_voters && netem 3 off || return
+	px 3 -j bench kv --clients 1 --rate 50 --seconds 4 >/tmp/bench &
+	sleep 1 && px 1 member remove kv 1 && no_pause
 }
 
 link_case() { # name command...
@@ -122,6 +139,7 @@ link_case "a leader with 2 Mbit/s hands over between distant sites" distant_thin
 link_case "a leader whose values wait in a queue hands over" queued_leader_yields
 link_case "a follower bypasses a link that drops large frames" bypasses ip link set x1 mtu 1100
 link_case "a follower bypasses a link with 30% loss" bypasses impair_switch loss 30%
+link_case "a follower keeps its detour if that link is briefly one-way" detour_outlasts_outage
 link_case "a follower bypasses a link with 1 Mbit/s" bypasses impair_switch rate 1mbit
 link_case "removing the leader does not pause commits" removal_does_not_pause
 ! thorough || link_case "5% loss on every link moves no leader in 10 minutes" \
