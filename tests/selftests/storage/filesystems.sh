@@ -51,10 +51,11 @@ commits_with() { # usual requests, disk, mount options or "overlay", type, mkfs'
 # Busybox has this program under another name.
 mkfs.vfat() { mkdosfs "${!#}"; }
 
-# On FAT, the fsyncs of paxosctl and of the module flush the disk.  The third flush is the module's.
+# On FAT, the fsyncs of paxosctl and of the module flush the disk.  The last flush is the module's.
+# Recent kernels write a sector of metadata during the first fsync, and flush twice.
 flushes_before_recovery() {
 	paxosctl down kv && sync && requests_of $without_fua run_node 2>/tmp/warnings >/tmp/requests &&
-		tr -d 'R ' </tmp/requests | tee /dev/stderr | grep -q '^FFF'
+		cat /tmp/requests && tr -d 'R ' </tmp/requests | grep -qE '^F(WF)?FF'
 }
 
 # The fsync of ext4 then succeeds without writing.  The remount runs in the background.
