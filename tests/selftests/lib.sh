@@ -231,6 +231,8 @@ lose_pieces() {
 }
 
 cut_off() { ip link set "v$1" down; }
+# A leader queues values for a peer in contact, and delivers them later even if it has trimmed them.
+lose_contact() { cut_off "$1" && comes_true 10 refuses 0 unreachable px "$2" status kv; } # node peer
 plug_in() { ip link set "v$1" up; }
 
 voters() { seq -s, 1 "$1"; }

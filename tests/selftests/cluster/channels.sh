@@ -142,7 +142,7 @@ in_contact() { # node peer...
 }
 
 needs_a_snapshot() {
-	is_well 3 && cut_off 3 && values 1 1500 && comes_true 20 px 1 trim kv "$(chosen 1)" &&
+	is_well 3 && lose_contact 3 1 && values 1 1500 && comes_true 20 px 1 trim kv "$(chosen 1)" &&
 		comes_true 20 px 2 trim kv "$(chosen 2)" && sleep 3 && plug_in 3 &&
 		is_state 3 snapshot-needed 'snapshot needed' && in_contact 3 1 2 &&
 		exchange 3 1 && exchange 2 3

@@ -69,10 +69,10 @@ remote_trim_stops_at_a_claim() {
 		first_is 3 41 && first_stays 2 21 && px 2 claim del kv app && first_is 2 41
 }
 
-fall_behind() { cut_off 3 && values 1 3000 && sleep 2 && plug_in 3; }
+fall_behind() { lose_contact 3 1 && values 1 3000 && sleep 2 && plug_in 3; }
 
 no_skip_without_retain() {
-	cut_off 3 && values 1 1500 && px 1 trim kv 1400 --all && sleep 3 && plug_in 3 &&
+	lose_contact 3 1 && values 1 1500 && px 1 trim kv 1400 --all && sleep 3 && plug_in 3 &&
 		is_state 3 snapshot-needed 'snapshot needed' && first_stays 3 41
 }
 
