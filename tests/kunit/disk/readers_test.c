@@ -132,6 +132,25 @@ static void data_read_ahead_of_the_writer_is_not_used(struct kunit *test)
 	}
 }
 
+static void trim_and_fail_allocations(struct lab *lab)
+{
+	disk_trim(lab, A, SLOTS - 15);
+	voter_write(lab);
+	test_bufs_fail(true);
+}
+
+/* The reader must not retry, whatever made the read fail. */
+static void a_slot_that_is_trimmed_during_a_failed_read_is_absent(struct kunit *test)
+{
+	struct lab *lab = with_slots(test, 10);
+	struct paxos_record record;
+
+	disks[A].meanwhile = trim_and_fail_allocations;
+	KUNIT_EXPECT_EQ(test, paxos_journal_read(disks[A].journal, SLOTS - 15, &record), -ENOENT);
+	KUNIT_EXPECT_NULL(test, disks[A].meanwhile);
+	test_bufs_fail(false);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(one_reader_reads_each_byte_once),
 	KUNIT_CASE(eight_readers_do_not_disturb_each_other),
@@ -142,6 +161,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_abandoned_stream_is_reused),
 	KUNIT_CASE(buffers_stay_until_the_read_ahead_has_ended),
 	KUNIT_CASE(data_read_ahead_of_the_writer_is_not_used),
+	KUNIT_CASE(a_slot_that_is_trimmed_during_a_failed_read_is_absent),
 	{}
 };
 

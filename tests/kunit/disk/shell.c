@@ -13,7 +13,7 @@ struct task_struct the_task;
 
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 {
-	return test_buf(NULL, length);
+	return paxos_buf_new(length);
 }
 
 void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us)

@@ -159,6 +159,16 @@ reset_begins_anew() {
 	is 0 figure proposals chosen && is 0 figure commit_us sum
 }
 
+uptime_ms() { awk '{ printf "%d", $1 * 1000 }' /proc/uptime; }
+
+# The uptime has a resolution of 10 ms.
+reset_reports_its_period() {
+	local began
+	began=$(uptime_ms) && px 1 stats kv --reset >/dev/null && sleep 0.1 &&
+		px 1 -j stats kv --reset >/tmp/stats || return
+	(($(figure since_ms) >= 100 && $(figure since_ms) <= $(uptime_ms) - began + 20))
+}
+
 network_up 3
 ok "events: monitor listens before the group is there" watch 1
 ok "format three disks" format_disks 3
@@ -193,4 +203,5 @@ ok "stats: what was proposed, delivered, sent and written" counted
 ok "stats: histograms for Prometheus" histograms_hold
 ok "stats: a reset whose answer is lost resets nothing" unread_resets_nothing
 ok "stats: a reset" reset_begins_anew
+ok "stats: a reset reports the time since the previous one" reset_reports_its_period
 ok "stop" stop_cluster 3
