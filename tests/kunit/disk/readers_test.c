@@ -142,9 +142,9 @@ static void trim_and_fail_allocations(struct lab *lab)
 /* The reader must not retry, whatever made the read fail. */
 static void a_slot_that_is_trimmed_during_a_failed_read_is_absent(struct kunit *test)
 {
-	struct lab *lab = with_slots(test, 10);
 	struct paxos_record record;
 
+	with_slots(test, 10);
 	disks[A].meanwhile = trim_and_fail_allocations;
 	KUNIT_EXPECT_EQ(test, paxos_journal_read(disks[A].journal, SLOTS - 15, &record), -ENOENT);
 	KUNIT_EXPECT_NULL(test, disks[A].meanwhile);
