@@ -28,8 +28,11 @@ fill() {
 }
 
 no_value_fits() {
-	local i
-	px 1 stats --prometheus | grep '^paxos_journal_fullness_ratio.* 1\.' || return
+	local i full
+	# Two full journals stop the group, so any one may still have room.
+	full=$(for i in 1 2 3; do px $i stats --prometheus; done | grep '^paxos_journal_fullness_ratio')
+	echo "$full"
+	[ "$(grep -c ' 1\.' <<<"$full")" -ge 2 ] || return
 	refuses 4 'trim' px 1 status kv --check && refuses 3 'trim' px 1 -t 1 wait kv ready || return
 	for i in 1 2 3; do
 		refuses 4 "trim" px $i -t 20 propose kv "one more" || return
