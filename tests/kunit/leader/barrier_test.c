@@ -521,8 +521,12 @@ static void who_has_forgotten_confirms_nothing(struct kunit *test)
 	struct paxos_replica *r = lab->node[A].replica;
 	u64 round;
 
+	ask_barrier(lab, A, 6);
 	say_barrier(lab, B, A, 77, 0);
 	ask_barrier(lab, A, 7);
+	/* This leaves a free element before the other two. */
+	give_up(lab, A, 6);
+	lab->node[A].answers = 0;
 	round = fresh_round(lab, C);
 	lab_drop(lab, A, B, 0);
 	/* In one run with the refusal, before anything is said. */
