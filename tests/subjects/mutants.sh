@@ -56,7 +56,7 @@ datasync_mutants() {
 # reason: an acknowledged value or a promise is lost.
 fails_powercuts() { # name, options of powercuts...
 	tests/system/powercuts 3 --all "${@:2}" | sed 's/^/# mutant: /' | tee "$results/mutant"
-	if grep -qE 'was acknowledged in slot|in which there was|state forgotten' "$results/mutant"; then
+	if grep -qE 'was acknowledged in slot|in which there was|state forgotten|copies .* are corrupt' "$results/mutant"; then
 		echo "ok 1 - $1 fails the power cuts"
 	else
 		echo "not ok 1 - $1 fails the power cuts"
