@@ -29,16 +29,18 @@ flakey() {
 	echo "0 $(sectors "$raw") flakey $raw 0 0 100000 ${*:-0}"
 }
 
-# flakey_ring NODE FEATURES...: the same between the superblock copies only.
-flakey_ring() {
+# in_ring NODE TARGET: a table with that target between the superblock copies only.
+in_ring() {
 	local raw size
 	raw=$(raw_of "$1")
 	size=$(sectors "$raw")
-	shift
 	echo "0 16 linear $raw 0"
-	echo "16 $((size - 32)) flakey $raw 16 0 100000 ${*:-0}"
+	echo "16 $((size - 32)) $2"
 	echo "$((size - 16)) 16 linear $raw $((size - 16))"
 }
+
+# flakey_ring NODE: a table with which all I/O to the ring fails.
+flakey_ring() { in_ring "$1" "flakey $(raw_of "$1") 16 0 100000 0"; }
 
 # bad_block NODE BYTE...: these blocks of 4 KiB fail for good, all else is as it was.
 bad_block() {

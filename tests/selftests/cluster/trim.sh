@@ -58,6 +58,22 @@ too_old_a_snapshot() {
 	refuses 5 "a snapshot of slot $(trim_point) or later" px 3 -t 10 snapshot-installed kv $(($(trim_point) - 10))
 }
 
+slow_ring_reads() { in_ring "$1" "delay $(raw_of "$1") 16 3000 $(raw_of "$1") 16 0" | remap "$1"; } # node
+
+# The snapshot's table needs a slow read, because the small values evict its slots from memory.
+# The trim needs none: it starts from a table that the large values make each node keep.
+trim_overtakes_a_table() {
+	local request slot=$(($(trim_point) + 10))
+	some "small" 1500 && long_lines 300 | px 1 -t 60 propose kv --lines >/dev/null || return
+	highest 2 >/tmp/trimmed
+	some "since" 30 && slow_ring_reads 1 && slow_ring_reads 2 || return
+	refuses 5 "a snapshot of slot $(trim_point) or later" px 3 -t 30 snapshot-installed kv $slot &
+	request=$!
+	sleep 0.5
+	trim_all "$(trim_point)" 1 2 && first_is 1 $(($(trim_point) + 1)) &&
+		first_is 2 $(($(trim_point) + 1)) && heal 1 && heal 2 && wait $request
+}
+
 installs() {
 	px 3 -t 30 snapshot-installed kv "$(trim_point)" && px 3 -t 60 wait kv ready || return
 	# A node is ready before it has fetched the later slots.
@@ -159,6 +175,7 @@ ok "all stop, all start: trimmed still" survives
 ok "one trims for all" trims_everywhere
 ok "a node that was away needs a snapshot, and says so" needs_snapshot
 ok "an old snapshot does not help, and it is said which would" too_old_a_snapshot
+ok "a snapshot is refused if a trim passes it while a peer builds its table" trim_overtakes_a_table
 ok "snapshot-installed brings it back" installs
 ok "they restart as they were" after_all_restart
 ok "a node that joins then needs a snapshot too" joins_trimmed
