@@ -54,8 +54,9 @@ datasync_mutants() {
 
 # The power cuts must catch a node that leaves writes in the disk's cache, and for the right
 # reason: an acknowledged value or a promise is lost.
+# A cut can keep every unflushed write, so allow many rounds.  The run ends at its first failure.
 fails_powercuts() { # name, options of powercuts...
-	tests/system/powercuts 3 --all "${@:2}" | sed 's/^/# mutant: /' | tee "$results/mutant"
+	tests/system/powercuts 20 --all "${@:2}" | sed 's/^/# mutant: /' | tee "$results/mutant"
 	if grep -qE 'was acknowledged in slot|in which there was|state forgotten|copies .* are corrupt' "$results/mutant"; then
 		echo "ok 1 - $1 fails the power cuts"
 	else
