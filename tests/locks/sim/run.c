@@ -280,6 +280,7 @@ static struct node *laggard(struct sim *sim)
 	for (i = 0; i < sim->nodes && sim_change_is_complete(sim); i++)
 		if (sim->model.removed[i])
 			admin_retire(sim, sim->node[i]);
+	shape_keep_server(sim, 0);
 	watch(sim);
 	for_each_node(i, recover_members(sim)) {
 		host = &cluster.host[i];
