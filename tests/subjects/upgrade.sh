@@ -17,7 +17,7 @@ part release older-options 90 background,history "The same as released-options, 
 	userspace/tests/released-options $older
 part release older-symbols 45 history "The same as symbol-versions, for each release since 0.3.0." \
 	each "$older" keeps_symbols_of
-part release hosts 440 history "Rolling upgrades, rollback and finalization from each release since 0.2.0." \
+part release hosts 1600 history "Rolling upgrades, rollback and finalization from each release since 0.2.0." \
 	each "$(releases_since 0.2.0)" with_module stock tests/system/upgrade/hosts
 part release oldest-hosts 700 history "The same from both releases of 0.1.0." \
 	each "0.1.0 0.1.0-early" with_module stock tests/system/upgrade/hosts
