@@ -14,10 +14,18 @@ part ci history 1 docs "The clone is deep enough for the comparisons with the re
 static_checks() {
 	tests/static/netlink-spec && tests/static/citations && tests/static/guides &&
 		tests/static/extack-lengths && tests/static/index && tests/static/exports &&
-		tests/static/phrases && tests/static/outcomes &&
+		tests/static/phrases && tests/static/outcomes && unique_bench_functions &&
 		[[ $(make -f Kbuild CONFIG_MODULES=y 2>&1) = *"requires a 64-bit kernel"* ]] &&
 		echo "ok - a build for a 32-bit kernel is refused with the reason" &&
 		tests/lab/run-mutants -n
+}
+
+# measure.sh sources these files into one shell, where a second definition replaces the first.
+unique_bench_functions() {
+	local name="the benchmark's scripts define each function once" twice
+	twice=$(grep -ohE '^\w+\(\)' tests/bench/guest/*.sh tests/selftests/{bystanders,contention}.sh |
+		sort | uniq -d | xargs)
+	echo "${twice:+not }ok - $name${twice:+: $twice}"
 }
 
 # A tree without a repository cannot get the history, but a shallow clone can.

@@ -9,7 +9,7 @@
 patience_s=10
 twelve_streams=(2 2 2 3 3 3 4 4 4 5 5 5)
 
-begin_busy() { # small|large voters [hosts]
+begin_saturated() { # small|large voters [hosts]
 	local options=$options
 	[ "$1" = large ] || options+=" --retain 20000"
 	disks=/dev/nullb
@@ -52,10 +52,10 @@ saturate() { # case node...
 
 scenario_busy() {
 	security=--insecure
-	begin_busy small 5
+	begin_saturated small 5
 	saturate "6 streams" 2 2 2 3 3 3
 	end_contended
-	begin_busy small 5
+	begin_saturated small 5
 	saturate "12 streams" "${twelve_streams[@]}"
 	repeat record_values "12 streams" 1 2 3 4 5
 	px 1 leader transfer kv 2 >/dev/null
@@ -65,7 +65,7 @@ scenario_busy() {
 
 beside_large_streams() { # node
 	local caller
-	begin_busy large 3 4
+	begin_saturated large 3 4
 	add_stopped_learner
 	start_streams "$1" "$1" "$1"
 	sleep 0.4
@@ -79,7 +79,7 @@ scenario_busy_large() {
 	security=--insecure
 	repeat beside_large_streams 1
 	repeat beside_large_streams 2
-	begin_busy large 3
+	begin_saturated large 3
 	saturate "each host" 1 2 3
 	end_contended
 }
@@ -111,7 +111,7 @@ start_lock_group() {
 # The wrapper kills its command unless the lease of 5 s is renewed in time.
 lock_beside_streams() {
 	local node
-	begin_busy large 3
+	begin_saturated large 3
 	start_lock_group
 	start_streams 1 2 2 2 3
 	sleep 0.4
@@ -122,7 +122,7 @@ lock_beside_streams() {
 }
 
 library_beside_streams() {
-	begin_busy small 5
+	begin_saturated small 5
 	start_streams "${twelve_streams[@]}"
 	sleep 0.4
 	at 2 loadgen library -n 5 -k "$repetitions" | record libpaxos
@@ -131,12 +131,12 @@ library_beside_streams() {
 }
 
 scenario_busy_kinds() {
-	begin_busy small 5
+	begin_saturated small 5
 	busy_kind key "${twelve_streams[@]}"
 	security=--insecure
-	begin_busy small 5
+	begin_saturated small 5
 	busy_kind leader 1 1 1 "${twelve_streams[@]}"
-	begin_busy small 3 5
+	begin_saturated small 3 5
 	options="--retain 20000" members=5 add_learners 32M
 	busy_kind learners "${twelve_streams[@]}"
 	library_beside_streams
@@ -158,7 +158,7 @@ scenario_busy_basic() {
 scenario_busy_members() {
 	local i members=31
 	security=--insecure
-	begin_busy small 3 $members
+	begin_saturated small 3 $members
 	options="--retain 20000" add_learners 16M
 	netem $members delay 40ms limit 10000
 	start_streams $members
