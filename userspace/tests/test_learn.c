@@ -139,6 +139,7 @@ static bool follows(struct learn learn, const struct step *steps, const char *ex
 	bool same;
 
 	learn.group = "kv";
+	learn.local = true;
 	learn.printer.raw = true;
 	script = steps;
 	generation_now = 0;
@@ -159,7 +160,7 @@ static bool follows(struct learn learn, const struct step *steps, const char *ex
 /* What @steps print for people. */
 static bool shows(const struct step *steps, uint64_t count, const char *expected)
 {
-	struct learn learn = { .group = "kv", .count = count };
+	struct learn learn = { .group = "kv", .count = count, .local = true };
 	FILE *terminal = stdout;
 	char *printed = NULL;
 	size_t size;

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# paxosctl learn through outages of its node, and its options --sync, --tail and --log.
+# paxosctl learn through outages of its node, and its options --local, --sync, --tail and --log.
 # The reader is on node 2.  Run it in virtual time.
 
 . ./hosts.sh
@@ -28,7 +28,7 @@ follows_promptly() {
 	done
 }
 
-printed_the_log() { px 2 learn kv --raw | cmp - /tmp/values; }
+printed_the_log() { px 2 learn kv --local --raw | cmp - /tmp/values; }
 
 ignores_an_election() {
 	cut_off 1 && sleep 10 && plug_in 1 && follows_promptly && warnings_are 0
@@ -46,10 +46,36 @@ survives_a_reload() {
 		start_cluster 3 && follows_promptly && warnings_are 2
 }
 
-# Both kinds of reader warn, and the plain one still prints its log and succeeds.
+# A follower and --local warn.  A plain reader prints the same log, and fails within a second.
 both_warn() { # warnings-so-far text
 	sleep 15 && warnings_are "$1" && tail -n 1 /tmp/errors | grep "$2" &&
-		refuses 0 "may have stopped learning" px 2 learn kv && printed_the_log
+		refuses 0 "may have stopped learning" px 2 learn kv --local && printed_the_log &&
+		fails_within 1 "$2"
+}
+
+fails_within() { # seconds text
+	local status=0
+	at 2 timeout "$1" paxosctl learn kv --raw >/tmp/stale 2>/tmp/doubt || status=$?
+	cat /tmp/doubt
+	((status == 4)) && grep -q "may lack acknowledged values: .*$2" /tmp/doubt && cmp /tmp/{stale,values}
+}
+
+# The node takes an election timeout to notice.
+fails_in_a_new_partition() { sleep 1 && cut_off 2 && fails_within 2 quorum; }
+
+sees_what_it_missed() {
+	px 1 wait kv ready && stop_node 2 && px 1 -t 30 propose kv missed && start_node 2 3 &&
+		is missed px 2 learn kv --tail 1 --raw
+}
+
+# Each barrier takes a block of the journal, and 1,800 would use up the reserve.
+polls_a_full_journal() { # mode
+	options="--mode $1" anew 3 && ! printf '%032000d\n' {1..999} | px 1 -b propose kv --lines >/tmp/slots &&
+		is "$(tail -n 1 /tmp/slots)" eval 'px 2 learn kv --tail 1 | cut -d " " -f 1' || return
+	[ "$1" = basic ] || return 0
+	yes "learn kv --from $(($(chosen 2) + 1))" | head -n 1800 >/tmp/polls
+	refuses 4 "needs space in mode basic" px 2 -B /tmp/polls && is ok field 2 state && is full field 2 room &&
+		px 2 barrier kv && is "$(wc -l </tmp/slots)" eval "px 2 learn kv --raw | awk 'END { print NR }'"
 }
 
 sync_needs_a_quorum() {
@@ -59,11 +85,11 @@ sync_needs_a_quorum() {
 }
 
 # Node 2 hears of each value late.
-sync_sees_the_last_write() {
+sees_the_last_write() { # options...
 	local i status=0
 	px 1 -t 30 leader transfer kv 1 && tc qdisc add dev v2 root netem delay 200ms || return
 	for i in 1 2 3; do
-		px 1 propose kv "latest $i" && is "latest $i" px 2 learn kv --sync --tail 1 --raw ||
+		px 1 propose kv "latest $i" && is "latest $i" px 2 learn kv "$@" --tail 1 --raw ||
 			status=1
 	done
 	tc qdisc del dev v2 root && return $status
@@ -119,13 +145,15 @@ ok "an election causes no warning" ignores_an_election
 ok "nor does a quick restart" ignores_a_quick_restart
 ok "the follower waits for a stopped node, and warns once" waits_for_its_node
 ok "it continues after a reload of the module" survives_a_reload
-ok "readers warn of a partition" eval 'cut_off 2 && both_warn 3 quorum'
+ok "learn fails as soon as its node notices a partition" fails_in_a_new_partition
+ok "readers report the partition" both_warn 3 quorum
 ok "--sync prints nothing there, and fails" sync_needs_a_quorum
 ok "the follower continues after the partition" eval 'plug_in 2 && follows_promptly'
-ok "--sync waits for a value that was just acknowledged" sync_sees_the_last_write
-ok "readers warn of a failed disk" eval 'fail_disk && both_warn 4 suspended'
+ok "learn waits for a value that was just acknowledged" sees_the_last_write
+ok "so does --sync" sees_the_last_write --sync
+ok "readers report a failed disk" eval 'fail_disk && both_warn 4 suspended'
 ok "the follower continues after the repair" eval 'repair_disk && follows_promptly'
-ok "readers warn of their node's removal" eval 'px 1 member remove kv 2 && both_warn 5 removed'
+ok "readers report their node's removal" eval 'px 1 member remove kv 2 && both_warn 5 removed'
 ok "the follower was still waiting" end_follower
 ok "--tail counts values, not no-ops" tail_counts_values
 ok "-z ends each value with NUL" null_separates
@@ -133,7 +161,14 @@ ok "-z ends each value with NUL" null_separates
 begin "a reader's position"
 ok "three nodes" new_log
 ok "--tail 0 prints only new values" tail_0_prints_new_values
+ok "a node that has just started reads what it missed" sees_what_it_missed
+ok "a position beyond the end is an error" refuses 5 "not a position" px 2 learn kv --from 1000
 ok "-t limits a follower's wait for a stopped node" timeout_limits_an_outage
 ok "entries have the log id that --log accepts" save_log_id
 ok "a follower and --log refuse a new log" refuses_a_new_log
+
+begin "a full journal"
+ok "it is readable" polls_a_full_journal multi
+begin "a full journal in mode basic"
+ok "it is readable, and readers leave its reserve alone" polls_a_full_journal basic
 ok "the nodes stop" stop_cluster 3

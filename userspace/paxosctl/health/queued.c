@@ -48,15 +48,17 @@ int queued_await(const struct queued *queued, int error, struct ipc_result *resu
 	if (error)
 		return error;
 	for (; now < end_us; now = now_us()) {
-		error = ipc_await(queued->ipc, result, queued->meanwhile ? MEANWHILE_MS :
-							(end_us - now) / 1000 + 1);
+		error = ipc_await(queued->ipc, result, queued->meanwhile || queued->gives_up ?
+							MEANWHILE_MS : (end_us - now) / 1000 + 1);
 		if (error != -ETIMEDOUT)
 			return error;
 		if (queued->meanwhile)
 			queued->meanwhile(queued->context);
+		if (queued->gives_up && queued->gives_up(queued))
+			break;
 	}
 	memset(result, 0, sizeof(*result));
-	result->error = ETIMEDOUT;
+	result->error = now < end_us ? EHOSTUNREACH : ETIMEDOUT;
 	return 0;
 }
 
@@ -128,13 +130,16 @@ static const char *error_text(int error)
 	return strerror(error);
 }
 
-int queued_judge(const struct queued *queued, int error, const struct ipc_result *result)
+int queued_explain(const struct queued *queued, int error, const struct ipc_result *result,
+		   char problem[QUEUED_PROBLEM_MAX])
 {
 	char reason[STATUS_REASON_MAX] = "", late[48] = "";
 	const char *text;
 
-	if (error)
-		return ipc_fail(queued->ipc, error);
+	if (error) {
+		snprintf(problem, QUEUED_PROBLEM_MAX, "%s", ipc_error_text(queued->ipc, error));
+		return ipc_exit_status(error);
+	}
 	if (!result->error)
 		return EXIT_DONE;
 	text = result->message[0] ? result->message : error_text(result->error);
@@ -142,7 +147,16 @@ int queued_judge(const struct queued *queued, int error, const struct ipc_result
 		snprintf(late, sizeof(late), "timed out after %.*f s: ",
 			 queued->timeout_ms < 100 ? 3 : 1, queued->timeout_ms / 1000.0);
 	status_reason(queued->ipc, queued->group, result->error, reason);
-	return fail(queued_status(result->error), "%s%s%s", late, text, reason);
+	snprintf(problem, QUEUED_PROBLEM_MAX, "%s%s%s", late, text, reason);
+	return queued_status(result->error);
+}
+
+int queued_judge(const struct queued *queued, int error, const struct ipc_result *result)
+{
+	char problem[QUEUED_PROBLEM_MAX];
+	int code = queued_explain(queued, error, result, problem);
+
+	return code ? fail(code, "%s", problem) : EXIT_DONE;
 }
 
 int queued_end(const struct queued *queued, int error, struct ipc_result *result)

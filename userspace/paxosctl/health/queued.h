@@ -13,6 +13,8 @@ struct queued {
 	void *context;
 	/* Called now and then during the wait; NULL: nothing is to be shown. */
 	void (*meanwhile)(void *context);
+	/* NULL, or for a request that changes nothing: true ends the wait with EHOSTUNREACH. */
+	bool (*gives_up)(const struct queued *queued);
 };
 
 /* From now on, for --timeout or @default_ms. */
@@ -30,6 +32,10 @@ int queued_end(const struct queued *queued, int error, struct ipc_result *result
 /* The two halves of it.  queued_await() returns 0 and a result, or a negative errno. */
 int queued_await(const struct queued *queued, int error, struct ipc_result *result);
 int queued_judge(const struct queued *queued, int error, const struct ipc_result *result);
+/* Like queued_judge(), but writes the error to @problem instead of printing it. */
+#define QUEUED_PROBLEM_MAX 1024
+int queued_explain(const struct queued *queued, int error, const struct ipc_result *result,
+		   char problem[QUEUED_PROBLEM_MAX]);
 
 /* Exit status of a result that is positive errno @error. */
 int queued_status(int error);

@@ -8,53 +8,67 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../health/queued.h"
 #include "barrier.h"
 
 #define POLL_US 2000
 
 /* A barrier changes nothing, so its outcome is not unknown if the group stops. */
-static int await_barrier(const struct queued *queued, struct ipc_result *result)
+static int await_barrier(const struct queued *queued, struct ipc_result *result,
+			 char problem[QUEUED_PROBLEM_MAX])
 {
-	int error = queued_await(queued,
-				 ipc_barrier(queued->ipc, queued->group, queued->timeout_ms),
-				 result);
+	int error = ipc_barrier(queued->ipc, queued->group, queued_left_ms(queued));
 
-	if (!error && result->error == ESHUTDOWN)
-		return fail(EXIT_REFUSED, "the group was stopped on this node");
-	return queued_judge(queued, error, result);
+	error = queued_await(queued, error, result);
+	if (error || result->error != ESHUTDOWN)
+		return queued_explain(queued, error, result, problem);
+	strcpy(problem, "the group was stopped on this node");
+	return EXIT_REFUSED;
+}
+
+int barrier_pass(const struct queued *queued, struct ipc_status *status,
+		 char problem[QUEUED_PROBLEM_MAX])
+{
+	char reason[STATUS_REASON_MAX];
+	struct ipc_result result;
+	int error, code = await_barrier(queued, &result, problem);
+
+	if (code)
+		return code;
+	for (; !(error = ipc_status(queued->ipc, queued->group, status)); usleep(POLL_US)) {
+		if (status->delivered >= result.slot)
+			return EXIT_DONE;
+		if (!queued_is_over(queued) && !(queued->gives_up && queued->gives_up(queued)))
+			continue;
+		status_reason(queued->ipc, queued->group, ETIMEDOUT, reason);
+		snprintf(problem, QUEUED_PROBLEM_MAX,
+			 "this node has learned only %" PRIu64 " of %" PRIu64 " slots%s",
+			 status->delivered, result.slot, reason);
+		return EXIT_UNHEALTHY;
+	}
+	return queued_explain(queued, error, NULL, problem);
 }
 
 int barrier_catch_up(struct ipc *ipc, const char *group, struct ipc_status *status)
 {
-	char reason[STATUS_REASON_MAX];
-	struct ipc_result result;
+	char problem[QUEUED_PROBLEM_MAX];
 	struct queued queued;
-	int code, error;
+	int code;
 
 	queued_start(&queued, ipc, group, PAXOS_TIMEOUT_DEFAULT_MS);
-	code = await_barrier(&queued, &result);
-	if (code)
-		return code;
-	for (; !(error = ipc_status(ipc, group, status)); usleep(POLL_US)) {
-		if (status->delivered >= result.slot)
-			return EXIT_DONE;
-		if (!queued_is_over(&queued))
-			continue;
-		status_reason(ipc, group, ETIMEDOUT, reason);
-		return fail(EXIT_UNHEALTHY,
-			    "this node has learned only %" PRIu64 " of %" PRIu64 " slots%s: retry, or use another node",
-			    status->delivered, result.slot, reason);
-	}
-	return ipc_fail(ipc, error);
+	code = barrier_pass(&queued, status, problem);
+	if (code == EXIT_UNHEALTHY)
+		return fail(code, "%s: retry, or use another node", problem);
+	return code ? fail(code, "%s", problem) : EXIT_DONE;
 }
 
 static int barrier_run(const struct args *args)
 {
+	char problem[QUEUED_PROBLEM_MAX];
 	struct ipc_result result;
 	struct queued queued;
 	uint64_t took_us;
@@ -64,9 +78,9 @@ static int barrier_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
-	code = await_barrier(&queued, &result);
+	code = await_barrier(&queued, &result, problem);
 	if (code)
-		return code;
+		return fail(code, "%s", problem);
 	took_us = now_us() - queued.start_us;
 	if (settings.json)
 		print_json(json_pack("{s:I,s:I}", "slot", (json_int_t)result.slot,

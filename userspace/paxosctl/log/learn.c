@@ -7,6 +7,9 @@
  * it.  Whatever is lost or interrupted, the next dump starts at the cursor, so
  * nothing is printed twice and nothing is left out.
  *
+ * Without --follow or --local, the node first passes a barrier, so that it has every acknowledged
+ * value.  If that fails, its log is still printed, and the command then fails.
+ *
  * A dump reports the group's generation, but only the status has the log id.  attach() therefore
  * reads the generation first and the status second, and every later dump must have the same
  * generation.  A generation never returns, so the status describes the log that is printed.
@@ -50,6 +53,9 @@ struct learn {
 	uint64_t end;		/* the first slot not to print; 0: no limit */
 	bool follow;
 	bool sync;		/* until the barrier has been passed */
+	bool local;
+	bool unconfirmed;	/* a barrier is still to be tried, whose failure is not fatal */
+	char doubt[QUEUED_PROBLEM_MAX];	/* why it failed, or empty */
 	bool seeks_tail;	/* until the cursor is at the last @tail values */
 	uint64_t tail;
 	uint8_t saved_log[16];	/* --log, or zeroes */
@@ -205,6 +211,31 @@ static int skip_entry(void *context, const struct ipc_entry *entry)
 	return 0;
 }
 
+/* Slots never change, so a range that this node has in full needs no barrier. */
+static bool has_range(const struct learn *learn, const struct ipc_status *status)
+{
+	return learn->count && !learn->seeks_tail && !learn->since_ms &&
+	       (learn->cursor ?: status->first) - 1 + learn->count <= status->delivered;
+}
+
+static int confirm(struct learn *learn, struct ipc_status *status)
+{
+	if (!learn->unconfirmed || has_range(learn, status))
+		return 0;
+	learn->unconfirmed = false;
+	return staleness_confirm(learn->ipc, learn->group, status, learn->doubt);
+}
+
+/* No reader of this log can have got further than a node that has passed a barrier. */
+static int check_position(const struct learn *learn, const struct ipc_status *status)
+{
+	if (learn->follow || learn->local || learn->doubt[0] || last_slot(learn) <= status->delivered)
+		return EXIT_DONE;
+	return fail(EXIT_MISSING, "the log ends at slot %" PRIu64 ", so slot %" PRIu64
+		    " is not a position in it: check whether group %s was created anew",
+		    status->delivered, learn->cursor, learn->group);
+}
+
 /* Returns an exit status.  If that is 0, *@error may still be an errno or a cut. */
 static int attach(struct learn *learn, int *error)
 {
@@ -222,9 +253,9 @@ static int attach(struct learn *learn, int *error)
 	if (learn->sync)
 		code = barrier_catch_up(learn->ipc, learn->group, &status);
 	else
-		*error = ipc_status(learn->ipc, learn->group, &status);
+		*error = ipc_status(learn->ipc, learn->group, &status) ?: confirm(learn, &status);
 	if (!code && !*error)
-		code = check_log(learn, &status);
+		code = check_log(learn, &status) ?: check_position(learn, &status);
 	if (!code && !*error)
 		*error = adopt_log(learn, &status, generation);
 	return code;
@@ -271,9 +302,10 @@ static int on_end(struct learn *learn)
 
 	if (ipc_status(learn->ipc, learn->group, &status))
 		return EXIT_DONE;
-	if (!learn->follow)
+	if (learn->follow)
+		staleness_watch(&learn->staleness, learn->group, &status);
+	else if (learn->local || (learn->doubt[0] && status.state == PAXOS_STATE_SNAPSHOT_NEEDED))
 		return staleness_check(&status);
-	staleness_watch(&learn->staleness, learn->group, &status);
 	return EXIT_DONE;
 }
 
@@ -389,9 +421,13 @@ static int learn_all(struct learn *learn)
 		if (ipc_learned_wait(learn->ipc, POLL_MS))
 			sleep_ms(RETRY_MS);
 	}
-	if (!code && !gone && learn->since_ms)
+	if (code || gone)
+		return code;
+	if (learn->doubt[0])
+		return staleness_fail(learn->group, learn->doubt);
+	if (learn->since_ms)
 		return fail(EXIT_MISSING, "this node has no entry of libpaxos from that time or later");
-	return code;
+	return EXIT_DONE;
 }
 
 static bool parse_log_id(struct value *value)
@@ -406,7 +442,8 @@ static const struct option_row learn_options[] = {
 	{ "tail", "N", "start at the last N values", AS_NUMBER(tail, 0, INT64_MAX) },
 	{ "count", "N", "stop after N slots, including no-ops", AS_NUMBER(count, 1, INT64_MAX) },
 	{ "follow", NULL, "keep printing new slots", AS_FLAG(follow) },
-	{ "sync", NULL, "include every value acknowledged so far, or fail", AS_FLAG(sync) },
+	{ "local", NULL, "print this node's log, even if it is out of date", AS_FLAG(local) },
+	{ "sync", NULL, "wait for a quorum, and print nothing without one", AS_FLAG(sync) },
 	{ "log", "ID", "fail if the group has another log", AS(parse_log_id, saved_log) },
 	{ "raw", NULL, "print only the values, each followed by a newline", AS_FLAG(printer.raw) },
 	{ "null", NULL, "like --raw, but end each value with NUL", 'z', AS_FLAG(printer.null) },
@@ -423,6 +460,8 @@ static const char *conflict(const struct learn *learn, const struct args *args)
 	if (args->force)
 		return "-f means --force, which learn does not accept: "
 		       "use --follow to wait for new values";
+	if (learn->local && learn->sync)
+		return "--local cannot be combined with --sync";
 	if (learn->printer.null && learn->printer.decode)
 		return "--null cannot be combined with --decode or --since";
 	if (learn->printer.raw && learn->printer.decode)
@@ -446,6 +485,7 @@ static int learn_run(const struct args *args)
 	if (code)
 		return code;
 	learn.group = args->word[0];
+	learn.unconfirmed = !learn.local && !learn.sync && !learn.follow;
 	learn.ipc = ipc_get(&code);
 	return learn.ipc ? learn_all(&learn) : code;
 }

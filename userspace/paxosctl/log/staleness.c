@@ -1,14 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tells a reader that its node has stopped learning, which otherwise looks like an idle log. */
+/* Tells a reader whether its node is current.  A node that has stopped learning looks idle. */
 #include <inttypes.h>
+#include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "../cli/output.h"
+#include "../../lib/journal.h"
+#include "barrier.h"
 #include "staleness.h"
 
 /* A node that has just started has no quorum until it has heard from its peers. */
 #define BRIEF_ELECTIONS 2
 #define BRIEF_MIN_MS 3000
+#define POLL_US 5000
 
 #define NEEDS_SNAPSHOT "the log on this node is out of date: it needs a snapshot through slot %" \
 	PRIu64 " or later; see paxosctl status %s"
@@ -17,6 +22,65 @@
 static bool needs_snapshot(const struct ipc_status *status)
 {
 	return status->state == PAXOS_STATE_SNAPSHOT_NEEDED && status->snapshot > status->delivered;
+}
+
+/* A node that has just started does not know yet whether it has a quorum. */
+static bool is_contacting_peers(const struct ipc_status *status)
+{
+	bool unheard = false;
+
+	if (status->state_ms >= status->election_ms)
+		return false;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		unheard |= at->voter && !at->heard;
+	return status->state == PAXOS_STATE_UNCONFIRMED || status->state == PAXOS_STATE_JOINING ||
+	       (status->state == PAXOS_STATE_NO_QUORUM && unheard);
+}
+
+/* Only a node in state ok can both confirm a barrier and learn the slots before it. */
+static bool cannot_confirm(const struct queued *queued)
+{
+	struct ipc_status status;
+
+	return ipc_status(queued->ipc, queued->group, &status) || status.state != PAXOS_STATE_OK;
+}
+
+/* In mode basic a barrier takes journal space, and a node without its reserve stops voting. */
+static bool would_use_reserve(const struct ipc_status *status)
+{
+	return status->mode == PAXOS_MODE_BASIC &&
+	       status->disk_used + JOURNAL_RESERVE > status->disk_size;
+}
+
+int staleness_confirm(struct ipc *ipc, const char *group, struct ipc_status *status,
+		      char doubt[QUEUED_PROBLEM_MAX])
+{
+	struct queued queued;
+	int error = 0;
+
+	queued_start(&queued, ipc, group, PAXOS_TIMEOUT_DEFAULT_MS);
+	queued.gives_up = cannot_confirm;
+	while (!error && is_contacting_peers(status) && !queued_is_over(&queued)) {
+		usleep(POLL_US);
+		error = ipc_status(ipc, group, status);
+	}
+	if (!error && status->state == PAXOS_STATE_OK) {
+		if (would_use_reserve(status))
+			strcpy(doubt, "the journal is full, and a barrier needs space in mode basic");
+		else if (barrier_pass(&queued, status, doubt))
+			error = ipc_status(ipc, group, status);
+		else
+			return 0;
+	}
+	if (!error && status->state != PAXOS_STATE_OK)
+		strcpy(doubt, health_of(status).text);
+	return error;
+}
+
+int staleness_fail(const char *group, const char *doubt)
+{
+	return fail(EXIT_UNHEALTHY, "the output may lack acknowledged values: %s; see paxosctl status %s, read on another node, or accept that with --local",
+		    doubt, group);
 }
 
 int staleness_check(const struct ipc_status *status)

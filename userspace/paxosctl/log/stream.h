@@ -5,7 +5,7 @@
 #include "pipeline.h"
 
 /* A client that the log has forgotten would deliver every line again. */
-#define STREAM_USE_NEW_ID "find the last chosen line with paxosctl learn --sync, and propose " \
+#define STREAM_USE_NEW_ID "find the last chosen line with paxosctl learn, and propose " \
 	"only the later lines, with a new client id"
 
 /* The search for the first value that an earlier run with the same client id did not deliver. */
