@@ -45,13 +45,13 @@ static void test_lines(void)
 	tap_ok(says(&input, INPUT_WAIT), "a part of a line waits");
 	put(end[1], "o\nthree");
 	input_fill(&input);
-	tap_ok(gives(&input, "two") && input.number == 2 && input.line == 3 && !input.unterminated,
+	tap_ok(gives(&input, "two") && input.number == 2 && input.line == 3,
 	       "it comes when it is whole, and an empty line counts only as a line");
 	close(end[1]);
 	tap_ok(says(&input, INPUT_WAIT), "the last may have no newline");
 	input_fill(&input);
 	tap_ok(gives(&input, "three") && says(&input, INPUT_END), "and comes at the end");
-	tap_ok(input.line == 4 && input.consumed == 14 && input.unterminated,
+	tap_ok(input.line == 4 && input.consumed == 14,
 	       "lines and bytes are counted");
 	input_free(&input);
 	close(end[0]);

@@ -51,13 +51,14 @@ fragment_is_refused() {
 		input cut 2 && stream 2 --client 4 && is_input 1 cut
 }
 
-# A file keeps its last line, and the warning comes only with a client id.
+# With a client id, a file's last line waits for its ending.
 unterminated_file() {
 	printf 'open 1\n\nopen 2' >/tmp/input && lacks warning eval 'stream 1 2>&1' &&
-		refuses 0 "line 3 does not end in a newline" stream 1 --client 12 &&
-		is "open 1 open 2 open 1 open 2" eval 'logged 1 open | xargs' &&
+		refuses 2 "newline (echo >>FILE); at least the first 1 lines" stream 1 --client 12 &&
+		echo 0 >>/tmp/input && stream 2 --client 12 &&
+		is "open 1 open 2 open 1 open 20" eval 'logged 1 open | xargs' &&
 		printf 'open 3\0open' |
-		refuses 2 "NUL byte; at least the first 1 lines are chosen; repeat the same input, unless 512" \
+		refuses 2 ">>FILE); at least the first 1 lines are chosen; repeat the same input, unless 512" \
 			px 1 propose kv -z --client 13
 }
 
@@ -265,12 +266,12 @@ link_fails() {
 busy_node() {
 	local status=0 text="this node is busy: the value was never sent"
 	is_well 1 && lead 1 && wide_input busy 1 && netem 3 delay 5ms rate 2mbit || return
-	spawn 1 -t 30 bench kv --size 32000 --clients 64 --seconds 30 >/dev/null 2>&1
+	spawn 1 -t 30 bench kv --force --size 32000 --clients 64 --seconds 30 >/dev/null 2>&1
 	sleep 1
 	refuses 4 "$text" px 1 -t 0.01 propose kv --file /tmp/input &&
 		refuses 4 "this node is busy: no majority confirmed" px 1 -t 0.01 barrier kv &&
 		refuses 4 "this node is busy: nothing was changed" px 1 -t 0.01 member remove kv 3 &&
-		refuses 4 "$text" px 1 -t 0.01 bench kv --size 32000 --clients 1 --seconds 0.01 || status=$?
+		refuses 4 "$text" px 1 -t 0.01 bench kv --force --size 32000 --clients 1 --seconds 0.01 || status=$?
 	kill -9 $!
 	return $status
 }
@@ -323,7 +324,7 @@ ok "a killed producer is completed on another host" repeats_after_kill
 ok "a further run proposes nothing" repeats_nothing
 ok "other input with the same client id is refused" other_input_is_refused
 ok "the fragment that a dying writer leaves is not proposed" fragment_is_refused
-ok "the last line of a file needs no ending" unterminated_file
+ok "the last line of a file needs its ending only with a client id" unterminated_file
 ok "empty lines are skipped, and keep their numbers" empty_lines
 ok "so is a lone carriage return at the end" lone_carriage_return
 ok "a client's run continues once a line that is too long is removed" long_line_is_removed

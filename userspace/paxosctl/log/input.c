@@ -103,8 +103,7 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 	mark = mark_length(input, line, *length);
 	*length -= mark;
 	*value = line + mark;
-	input->unterminated = !newline && input->ended && *length;
-	if (input->unterminated && input->terminated) {
+	if (input->terminated && !newline && input->ended && *length) {
 		input->error = ENODATA;
 		return INPUT_END;
 	}
@@ -182,6 +181,8 @@ uint64_t input_find_bad_value(struct input *input, size_t most, size_t *length)
 
 	if (input->words < 2 && !(input->lines && input->total))
 		return 0;
+	/* The lines before an incomplete one are still proposed. */
+	scan.terminated = false;
 	while ((next = input_next(&scan, &value, length)) != INPUT_END) {
 		if (next == INPUT_WAIT)
 			input_fill(&scan);

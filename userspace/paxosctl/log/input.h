@@ -23,7 +23,6 @@ struct input {
 	uint64_t number;	/* values given out so far */
 	uint64_t line;		/* the position of the last one, which also counts empty lines */
 	uint64_t empty;		/* lines that were skipped */
-	bool unterminated;	/* the last value is a line without its ending */
 	char *bytes;		/* read and not yet given out: [start, end) */
 	size_t start;
 	size_t end;

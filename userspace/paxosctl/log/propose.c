@@ -53,11 +53,6 @@ static const char *noun(const struct propose *propose)
 	return propose->input.lines ? "line" : "value";
 }
 
-static const char *ending(const struct propose *propose)
-{
-	return propose->input.null ? "a NUL byte" : "a newline";
-}
-
 static void failure_text(const struct propose *propose, const struct flight *flight, char *text,
 			 size_t size)
 {
@@ -137,8 +132,7 @@ static void on_done(void *context, const struct flight *flight)
 		print_failed_row(propose, flight);
 		return;
 	}
-	if (propose->pipeline.ordered || !propose->failed.error)
-		propose->prefix = flight->line;
+	propose->prefix = flight->line;
 	/* A concurrent run of this client has overtaken this one, so the slot is unknown. */
 	if (flight->error)
 		return;
@@ -180,9 +174,8 @@ static int fail_input(const struct propose *propose, int code, const char *text)
 
 	if (propose->possible > propose->prefix) {
 		code = EXIT_UNKNOWN;
-		snprintf(rest, sizeof(rest), propose->pipeline.ordered ?
-			 "up to %" PRIu64 " more may follow them in order" :
-			 "any of the next %" PRIu64 " may be", propose->possible - propose->prefix);
+		snprintf(rest, sizeof(rest), "up to %" PRIu64 " more may follow them in order",
+			 propose->possible - propose->prefix);
 	}
 	if (!propose->many)
 		return fail(code, "%s", text);
@@ -216,8 +209,9 @@ static int report(struct propose *propose)
 			    propose->input.wrong);
 	if (propose->input.error == ENODATA && !failed->error) {
 		snprintf(text, sizeof(text),
-			 "the last line has no ending and may be incomplete, so it was not proposed; complete it, and end it with %s",
-			 ending(propose));
+			 "the last line has no ending and may be incomplete, so it was not proposed; once it is complete, end it with %s",
+			 propose->input.null ? "a NUL byte (printf '\\0' >>FILE)" :
+					       "a newline (echo >>FILE)");
 		return fail_input(propose, EXIT_REFUSED, text);
 	}
 	if (propose->input.error && !failed->error) {
@@ -267,10 +261,6 @@ static int propose_input(struct propose *propose)
 		interrupt_catch();
 	error = pipeline_run(&propose->pipeline);
 	progress_end(&propose->progress);
-	if (propose->input.unterminated && !propose->input.error && propose->pipeline.client &&
-	    !propose->stream.code)
-		warning("line %" PRIu64 " does not end in %s, and is taken as complete: a later run cannot add to it",
-			propose->input.line, ending(propose));
 	if (error)
 		code = report_broken(propose, error);
 	else
@@ -304,8 +294,8 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 			    path, strerror(errno));
 	input_file(&propose->input, fd, lines);
 	propose->input.null = args_has(args, "null");
-	/* The writer of a pipe may have died, and a fragment would differ in the repeated run. */
-	propose->input.terminated = propose->pipeline.client && !propose->input.total;
+	/* The writer may not have finished, and a fragment would differ in the repeated run. */
+	propose->input.terminated = propose->pipeline.client;
 	propose->many = lines;
 	return EXIT_DONE;
 }
@@ -385,5 +375,4 @@ COMMAND(propose, "propose", propose_run, CATEGORY_LOG, "GROUP [VALUE...]",
 	"append values to the log and print their slots", .example = "kv hello",
 	.options = propose_options, .changes = true,
 	.notes = "A single VALUE of - proposes all of standard input. Several values are "
-		 "chosen in their order, unless the log still needs upgrade finalize. After a "
-		 "timeout, a value may still be chosen.");
+		 "chosen in their order. After a timeout, a value may still be chosen.");

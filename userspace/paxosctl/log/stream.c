@@ -8,8 +8,7 @@
  * the input.  That catches a client id that is reused for other input, whose first values would
  * otherwise be dropped.
  *
- * A log format without ordered entries gets a client's values one at a time, which also keeps their
- * order.  Other values are then not ordered.
+ * A log format without ordered entries gets the values one at a time, which also keeps their order.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -54,9 +53,7 @@ int stream_begin(struct stream *stream, struct pipeline *pipeline)
 	/* An empty log will get the newest format that all members support. */
 	pipeline->ordered = status.delivered ? status.log_format >= LOG_FORMAT_ORDER :
 					       may_support_order(&status);
-	pipeline->singly = pipeline->client;
-	if (!pipeline->ordered && !pipeline->singly)
-		warning("the values may be reordered until paxosctl upgrade finalize has run");
+	pipeline->singly = pipeline->client || !pipeline->ordered;
 	*stream = (struct stream) { .seeking = pipeline->client, .slots = status.delivered };
 	return EXIT_DONE;
 }
