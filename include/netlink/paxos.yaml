@@ -721,7 +721,7 @@ definitions:
       -
         name: journal-second-copy
         doc: >-
-          the journal of this tie-breaker is full or almost full, because
+          the journal of this tie-breaker is full or filling up, because
           KEEP_COPY forbids trimming slots that too few other hosts have
       -
         name: journal-deleted
@@ -1004,7 +1004,7 @@ attribute-sets:
         type: u8
         doc: >-
           Not 0: as a tie-breaker, this node refuses values rather than trim
-          slots that too few other hosts have; default 0
+          slots that too few other hosts have; default 1
       -
         name: backing-fd
         type: s32

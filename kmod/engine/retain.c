@@ -276,8 +276,26 @@ static struct copies count_copies(const struct paxos_group *group, bool assume)
 }
 
 /*
- * A tie-breaker keeps the slots that too few servers have, until only an eighth of its space is
- * left for the values that arrive during a trim.  It then gives up the fewest that are worth it.
+ * On a raw log, leader = never may only fix the leader.  Two voters, however, are what the removal
+ * of a server leaves.
+ */
+static bool only_fixes_leader(const struct paxos_group *group, const struct copies *copies)
+{
+	return !group->retain.saved.serving && copies->servers < 2 &&
+	       group->published.view.voters != 2;
+}
+
+/* A full learner would stop no commits, but only its own readers and its promotion. */
+static bool refuses_single_copy(const struct paxos_group *group, const struct copies *copies)
+{
+	return READ_ONCE(group->retain.keep_copy) && group->published.view.voter &&
+	       !only_fixes_leader(group, copies);
+}
+
+/*
+ * A tie-breaker keeps the slots that too few servers have.  With single-copy = allow, it does so
+ * until only an eighth of its space is left for the values that arrive during a trim.  It then
+ * gives up the fewest that are worth it.
  */
 static u64 second_copy_bound(const struct paxos_group *group)
 {
@@ -287,7 +305,7 @@ static u64 second_copy_bound(const struct paxos_group *group)
 	if (!is_tie_breaker(group))
 		return U64_MAX;
 	copies = count_copies(group, false);
-	if (READ_ONCE(group->retain.keep_copy))
+	if (refuses_single_copy(group, &copies))
 		return copies.enough;
 	/* For a low journal, see trim_for_space(). */
 	if (!copies.servers || paxos_journal_low(group->journal))
@@ -305,8 +323,25 @@ static u64 second_copy_bound(const struct paxos_group *group)
 /* Does single-copy = refuse prevent a trim that is due? */
 bool paxos_retain_keeps_copy(const struct paxos_group *group)
 {
-	return READ_ONCE(group->retain.keep_copy) && trim_through(group, U64_MAX) &&
-	       !trim_through(group, second_copy_bound(group));
+	struct copies copies = count_copies(group, false);
+
+	return is_tie_breaker(group) && refuses_single_copy(group, &copies) &&
+	       trim_through(group, U64_MAX) && !trim_through(group, copies.enough);
+}
+
+/* Do the slots that single-copy = refuse keeps take about a quarter of the space for values? */
+bool paxos_retain_copies_pile_up(const struct paxos_group *group)
+{
+	const struct paxos_view *view = &group->published.view;
+	struct copies copies;
+
+	if (!is_tie_breaker(group) || view->delivered <= view->trim)
+		return false;
+	copies = count_copies(group, true);
+	if (!refuses_single_copy(group, &copies) || copies.enough >= view->delivered)
+		return false;
+	return (view->delivered - max(copies.enough, view->trim)) *
+	       paxos_journal_fullness(group->journal) >= (view->delivered - view->trim) * 1000 / 4;
 }
 
 /* How many slots has this tie-breaker trimmed although too few servers have them? */
@@ -318,11 +353,7 @@ u64 paxos_retain_single_copy(const struct paxos_group *group)
 	if (!is_tie_breaker(group))
 		return 0;
 	copies = count_copies(group, true);
-	/*
-	 * On a raw log, leader = never may only fix the leader.  Two voters, however, are what the
-	 * removal of a server leaves.
-	 */
-	if (!group->retain.saved.serving && copies.servers < 2 && view->voters != 2)
+	if (only_fixes_leader(group, &copies))
 		return 0;
 	return view->trim - min(copies.enough, view->trim);
 }

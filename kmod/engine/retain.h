@@ -37,6 +37,7 @@ bool paxos_retain_cancel(struct paxos_group *group, u64 slot);
 const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *group);
 bool paxos_retain_unsaved(const struct paxos_group *group, u64 *saved);
 bool paxos_retain_keeps_copy(const struct paxos_group *group);
+bool paxos_retain_copies_pile_up(const struct paxos_group *group);
 u64 paxos_retain_single_copy(const struct paxos_group *group);
 u64 paxos_retain_wanted(const struct paxos_group *group);
 

@@ -202,7 +202,7 @@ static int parse_group_add(struct group_add *add, struct genl_info *info)
 	request->retain = retain ? nla_get_u64(retain) : 0;
 	request->priority = priority ? nla_get_u8(priority) : 0;
 	request->never_lead = never_lead && nla_get_u8(never_lead);
-	request->keep_copy = keep_copy && nla_get_u8(keep_copy);
+	request->keep_copy = !keep_copy || nla_get_u8(keep_copy);
 	request->gid_snapshots = nla_get_flag(info->attrs[PAXOS_A_GID_SNAPSHOTS]);
 	request->exclusive = info->attrs[PAXOS_A_EXCLUSIVE] || info->attrs[PAXOS_A_KERNEL];
 	request->name_attr = info->attrs[PAXOS_A_GROUP];

@@ -377,4 +377,7 @@ void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 	/* A busy host may also be the only cause of a missing leader. */
 	if (!view->reason[0] || view->reason_code == PAXOS_REASON_NO_LEADER)
 		explain_late(group, view);
+	if (!view->reason[0] && paxos_retain_copies_pile_up(group))
+		set_reason(view, PAXOS_REASON_JOURNAL_SECOND_COPY,
+			   "the journal is filling up: it keeps slots that too few servers have, and commits stop when it is full");
 }

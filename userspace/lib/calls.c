@@ -81,8 +81,8 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 		NLA_PUT_U8(message, PAXOS_A_PRIORITY, add->priority);
 	if (add->never_lead)
 		NLA_PUT_U8(message, PAXOS_A_NEVER_LEAD, 1);
-	if (add->keep_copy)
-		NLA_PUT_U8(message, PAXOS_A_KEEP_COPY, 1);
+	if (add->copy_rule)
+		NLA_PUT_U8(message, PAXOS_A_KEEP_COPY, add->copy_rule == IPC_COPY_REFUSE);
 	if (add->backed)
 		NLA_PUT_S32(message, PAXOS_A_BACKING_FD, add->backing_fd);
 	memset(group, 0, sizeof(*group));
@@ -133,8 +133,8 @@ int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
 	    nla_put_u8(message, PAXOS_A_PRIORITY, add->priority) ||
 	    (add->never_lead != running->never_lead &&
 	     nla_put_u8(message, PAXOS_A_NEVER_LEAD, add->never_lead)) ||
-	    (add->keep_copy != running->keep_copy &&
-	     nla_put_u8(message, PAXOS_A_KEEP_COPY, add->keep_copy))) {
+	    (running->copy_rule &&
+	     nla_put_u8(message, PAXOS_A_KEEP_COPY, add->copy_rule != IPC_COPY_ALLOW))) {
 		nlmsg_free(message);
 		return -ENOMEM;
 	}

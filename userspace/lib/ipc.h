@@ -48,6 +48,12 @@ struct ipc_group {
 /* Does a kernel module write and trim the log?  @group points to its settings or its status. */
 #define log_is_reserved(group) ({ __auto_type of_ = (group); of_->locks || of_->kernel; })
 
+/* The setting single-copy. */
+enum ipc_copy_rule {
+	IPC_COPY_ALLOW = 1,
+	IPC_COPY_REFUSE,
+};
+
 struct ipc_group_add {
 	const char *name;
 	const char *device;
@@ -72,7 +78,7 @@ struct ipc_group_add {
 	uint64_t retain;	/* slots to keep; 0: the log is not trimmed by itself */
 	uint8_t priority;
 	bool never_lead;
-	bool keep_copy;
+	uint8_t copy_rule;	/* enum ipc_copy_rule; 0: the kernel's default */
 	const char *gid_name;	/* NULL: none is sent */
 	uint8_t cluster[16];	/* whose @device has to be, as a file says; or zeroes */
 };
@@ -276,6 +282,7 @@ struct ipc_status {
 	bool never_lead;
 	struct paxos_profile profile[PAXOS_PROFILES];	/* this node's first */
 	bool keep_copy;
+	uint8_t copy_rule;	/* the same as an enum ipc_copy_rule; 0: not reported */
 	uint64_t single_copy;	/* too few hosts have this many slots before @first */
 	bool disk_idle;		/* the disk hangs, but the log has nothing to write */
 	bool untrimmed;		/* the journal is filling up, and nothing will free space */

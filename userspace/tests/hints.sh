@@ -59,7 +59,7 @@ batch_for_a_shell() {
 new_files() {
 	local i
 	for i in 1 2; do
-		"$tool" config new /no/disk 10.0.0.1:7400 10.0.0.2:7400 >"$work/new$i.conf" &&
+		"$tool" config new /no/disk 10.0.0.1:7400 10.0.0.2:7400 --insecure >"$work/new$i.conf" &&
 			"$tool" config check "$work/new$i.conf" || return
 	done
 	! cmp -s "$work/new1.conf" "$work/new2.conf"
@@ -106,7 +106,7 @@ ok "a file that is right, and what it says" is "$work/kv.conf: group kv on /no/d
 ok "the same as JSON" is '{"file":"'"$work"'/kv.conf","group":"kv","device":"/no/disk",'`
 	`'"cluster":null,"listen":"10.0.0.1:7400","node":null,"mode":"multi","learn":"leader","role":null,'`
 	`'"heartbeat_ms":100,"election_ms":1000,"gid":null,"gid_snapshots":false,"retain":null,"key_file":null,"next_key_file":null,'`
-	`'"peers":[{"id":2,"address":"10.0.0.2:7400"}],"priority":0,"locks":false,"never_lead":false,"keep_copy":false,"kernel":null}' \
+	`'"peers":[{"id":2,"address":"10.0.0.2:7400"}],"priority":0,"locks":false,"never_lead":false,"keep_copy":true,"kernel":null}' \
 	"$tool" -j config check "$work/kv.conf"
 ok "a file that is wrong: file, line, key, and what was meant" refuses 1 \
 	"$work/bad.conf:3: unknown key 'lisen' in [group]: did you mean 'listen'?" \

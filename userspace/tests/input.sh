@@ -14,7 +14,7 @@ cd "$work" || exit 1
 # config new prints its first argument, which shows how the batch was split.
 splits_like_sh() { # argument, as it is written
 	local wanted
-	wanted=$(sh -c "printf %s /$1") && printf 'config new /%s 127.0.0.1:1\n' "$1" >commands &&
+	wanted=$(sh -c "printf %s /$1") && printf 'config new /%s 127.0.0.1:1 --insecure\n' "$1" >commands &&
 		"$tool" -B commands >kv.conf && refuses 0 "on $wanted at " "$tool" config check kv.conf
 }
 
@@ -29,7 +29,7 @@ checks() { # status text first-line device settings...
 }
 
 round_trip() { # device
-	"$tool" config new "$1" 127.0.0.1:7400 >kv.conf &&
+	"$tool" config new "$1" 127.0.0.1:7400 --insecure >kv.conf &&
 		refuses 0 "on $1 at " "$tool" config check kv.conf &&
 		lacks warning eval '"$tool" config check kv.conf 2>&1'
 }

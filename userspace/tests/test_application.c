@@ -256,6 +256,65 @@ static void test_trim(void)
 	refuses("snapshot-installed kv 61", "on node 2");
 }
 
+/* This node is the tie-breaker, and nodes 2 and 3 are the servers. */
+static void begin_tie_breaker(const char *name)
+{
+	begin(name);
+	group.claims = 0;
+	group.keep_copy = true;
+	group.disk_size = 100 << 20;
+	three->claims = 1;
+	three->claim[0] = ready;
+}
+
+static void test_copies(void)
+{
+	begin("a consumer's claim");
+	group.claim[group.claims++] = (struct ipc_claim) { .name = "indexer", .slot = 55 };
+	allows("trim kv 55");
+	refuses("trim kv 56", "claim indexer keeps the slots after 55");
+	allows("snapshot-installed kv 56");
+	group.claim[1].slot = 10;
+	allows("trim kv 50");
+	refuses("trim kv 51", "claim indexer keeps the slots after 10");
+
+	begin_tie_breaker("a tie-breaker whose server is absent");
+	group.disk_used = 24 << 20;
+	allows("trim kv 60");
+	three->can_vote = false;
+	refuses("trim kv 60", "keeps slots that too few servers have");
+	never_prints("status kv", "commits stop");
+	group.disk_used = 26 << 20;
+	prints("status kv", EXIT_DONE, "commits stop when it is full: bring back or replace");
+	prints("status kv", EXIT_DONE, "to gain time, enlarge the journal of node 1");
+	prints("status kv", EXIT_DONE, "set single-copy = allow on node 1");
+	group.keep_copy = false;
+	allows("trim kv 60");
+	never_prints("status kv", "commits stop");
+
+	begin_tie_breaker("a tie-breaker beside one server");
+	three->claims = 0;
+	group.reason_code = PAXOS_REASON_JOURNAL_SECOND_COPY;
+	prints("status kv", EXIT_DONE, "run the application on another host");
+	refuses("trim kv 60", "keeps slots that too few servers have");
+
+	begin("the remaining server");
+	group.profile[1] = (struct paxos_profile) { .node = 3, .flags = PAXOS_PROFILE_KEEP_COPY };
+	three->told_used = true;
+	three->used = 250;
+	never_prints("status kv", "commits stop");
+	two->can_vote = false;
+	prints("status kv", EXIT_DONE, "the journal of node 3 keeps the values");
+	allows("trim kv 60");
+	three->full = true;
+	prints("status kv", EXIT_DONE, "before you change the members, enlarge the journal of node 3");
+	group.voters++;
+	group.peer[group.peers] = *two;
+	group.peer[group.peers].node = 4;
+	group.peer[group.peers++].can_vote = true;
+	never_prints("status kv", "the journal of node 3");
+}
+
 static void test_room(void)
 {
 	begin("a full directory");
@@ -646,6 +705,7 @@ static void test_machine(void)
 int main(void)
 {
 	test_trim();
+	test_copies();
 	test_room();
 	test_recovery_advice();
 	test_replacement();

@@ -407,10 +407,10 @@ static void test_right_lines(void)
 	     "--role learner", "add kv 2 2 4 0", 0, "");
 	asks("group add kv --device /d --listen 10.0.0.1:1 --mode multi --learn leader "
 	     "--role voter --node 7", "add kv 1 1 1 7", 0, "");
-	asks("-j learn kv", "", 0,
+	asks("-j learn kv --local", "", 0,
 	     "{\"slot\":9,\"log_id\":null,\"ballot\":\"7.3\",\"origin\":2,\"type\":\"config\"}\n");
-	asks("learn kv", "", 0, "(configuration)");
-	asks("learn kv --raw", "", 0, "");
+	asks("learn kv --local", "", 0, "(configuration)");
+	asks("learn kv --local --raw", "", 0, "");
 }
 
 static void fails(int error, const char *message, const char *line, int status, const char *text)
@@ -492,7 +492,6 @@ static void test_files(void)
 	int code = propose_file("--lines --file", "one\r\n\r\n\n", 0);
 
 	holds(!code && kernel.requests == 1, code, "empty lines at the end of a file are ignored");
-	holds(strstr(printed, "may be reordered"), code, "an old log format gets a warning");
 	code = propose_file("-j --lines --file", "\n\nthree\n", 0);
 	holds(!code && kernel.requests == 1 && strstr(printed, "\"line\":3"), code,
 	      "other empty lines are skipped, and count in the line numbers");
@@ -886,6 +885,8 @@ static void test_degraded(void)
 	status->state = PAXOS_STATE_SNAPSHOT_NEEDED;
 	status->snapshot = 500;
 	asks("learn kv", "", EXIT_UNHEALTHY, "needs a snapshot through slot 500");
+	status->first = 9;
+	status->delivered = 9;
 	asks("learn kv --count 1", "", 0, "(configuration)");
 }
 
@@ -1198,7 +1199,7 @@ static void test_claims(void)
 	status->first = 6;
 	asks("claim list kv", "", 0, "after 4, but the log is trimmed through slot 5\n");
 	kernel.result = (struct ipc_result) { .slot = 6 };
-	asks("trim kv 6", "trim kv 6 10000", 0, "warning: claim indexer is at slot 4");
+	asks("trim kv 6 --force", "trim kv 6 10000", 0, "warning: claim indexer is at slot 4");
 	tap_ok(!strstr(printed, "backup"), "a trim up to a claim does not warn about it");
 	asks("-j claim set kv late 0", "claim kv late 0 10000", 0, "{\"warning\":");
 	prints("claim set kv late 6", "group kv: claim late keeps the slots after 6\n");

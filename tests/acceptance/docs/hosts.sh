@@ -111,7 +111,7 @@ create_group() {
 }
 
 create_insecure_group() {
-	on 1 'paxosctl config new /dev/vdb 10.0.0.{1,2,3} >/etc/paxos/kv.conf' &&
+	on 1 'paxosctl config new /dev/vdb 10.0.0.{1,2,3} --insecure >/etc/paxos/kv.conf' &&
 		on_each "2 3" 'cp -p /hosts/1/etc/paxos/kv.conf /etc/paxos' &&
 		on_each "1 2 3" 'paxosctl init kv'
 }

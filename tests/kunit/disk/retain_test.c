@@ -14,6 +14,7 @@ static bool journal_uses(const struct paxos_journal *journal, u32 eighths)
 }
 
 #define paxos_journal_uses journal_uses
+#define paxos_journal_fullness(journal) (eighths_used * 1000 / 8)
 
 /* Most tests give their group no log. */
 static u64 kept_table(const struct paxos_log *log, u64 slot)
@@ -296,6 +297,7 @@ static struct paxos_group *with_absent_server(struct kunit *test, u64 slot)
 
 	group->retain.saved.serving = paxos_bit(B) | paxos_bit(C);
 	view->peers = 3;
+	view->voter = true;
 	view->peer[B] = (struct paxos_peer_view) { .member = true, .voter = true, .durable = 5000 };
 	view->peer[C] = (struct paxos_peer_view) { .member = true, .voter = true, .durable = slot };
 	return group;
@@ -334,6 +336,55 @@ static void a_setting_keeps_the_second_copy_in_a_full_journal(struct kunit *test
 	group->published.view.peer[C] = group->published.view.peer[B];
 	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
 	KUNIT_EXPECT_FALSE(test, paxos_retain_keeps_copy(group));
+}
+
+static void kept_copies_are_reported_from_a_quarter_of_the_space(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 2501);
+	struct paxos_view *view = &group->published.view;
+
+	group->retain.keep_copy = true;
+	eighths_used = 4;
+	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
+	view->peer[C].durable = 2500;
+	KUNIT_EXPECT_TRUE(test, paxos_retain_copies_pile_up(group));
+	view->trim = 4000;
+	eighths_used = 1;
+	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
+	eighths_used = 2;
+	KUNIT_EXPECT_TRUE(test, paxos_retain_copies_pile_up(group));
+	view->peer[C].can_vote = true;
+	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
+	view->peer[C].can_vote = false;
+	group->retain.keep_copy = false;
+	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
+}
+
+static void a_learner_gives_up_the_second_copy(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 0);
+
+	group->retain.keep_copy = true;
+	group->published.view.voter = false;
+	eighths_used = 7;
+	KUNIT_EXPECT_EQ(test, next_request(group), 626);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_keeps_copy(group));
+}
+
+static void a_fixed_leader_of_a_raw_log_stops_no_trim(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 5000);
+	struct paxos_view *view = &group->published.view;
+
+	group->retain = (struct paxos_retain) { .slots = 1000, .keep_copy = true };
+	group->leadership.never = true;
+	view->peer[C].never_leads = true;
+	view->voters = 3;
+	eighths_used = 4;
+	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
+	view->voters = 2;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
 }
 
 static void the_copies_outnumber_the_tolerated_failures(struct kunit *test)
@@ -463,6 +514,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(only_a_node_that_never_leads_skips_to_a_saved_slot),
 	KUNIT_CASE(the_second_copy_is_given_up_late_and_in_small_steps),
 	KUNIT_CASE(a_setting_keeps_the_second_copy_in_a_full_journal),
+	KUNIT_CASE(kept_copies_are_reported_from_a_quarter_of_the_space),
+	KUNIT_CASE(a_learner_gives_up_the_second_copy),
+	KUNIT_CASE(a_fixed_leader_of_a_raw_log_stops_no_trim),
 	KUNIT_CASE(the_copies_outnumber_the_tolerated_failures),
 	KUNIT_CASE(a_live_server_counts_only_for_what_it_has_written),
 	KUNIT_CASE(a_voter_of_unknown_role_is_not_a_copy),

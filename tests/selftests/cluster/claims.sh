@@ -29,7 +29,8 @@ claim_cancels_a_trim() {
 }
 
 explicit_trim_passes_a_claim() {
-	px 1 trim kv 1600 && is 1600 json_value trimmed "$(px 1 -j claim set kv backup 1500)"
+	refuses 2 "claim backup keeps the slots after 1500" px 1 trim kv 1600 && first_stays 1 1501 &&
+		px 1 trim kv 1600 --force && is 1600 json_value trimmed "$(px 1 -j claim set kv backup 1500)"
 }
 
 claims_are_limited() {
@@ -140,7 +141,7 @@ snapshot_passes_the_claim() {
 
 # The peers trim several times a second, and the returning node is 40 ms away.
 rejoins_under_load() {
-	local status
+	local status first kept
 	fall_behind && cut_off 3 && touch /tmp/loading &&
 		at 3 tc qdisc add dev eth0 root netem delay 40ms || return
 	while [ -e /tmp/loading ]; do values 1 600 && sleep 0.1; done &
@@ -148,7 +149,10 @@ rejoins_under_load() {
 	status=$?
 	rm /tmp/loading
 	wait
-	at 3 tc qdisc del dev eth0 root && catches_up 3 && same_logs 3 && return $status
+	at 3 tc qdisc del dev eth0 root && catches_up 3 || return
+	# Node 3 may now be trimming the slots that retain does not keep.
+	first=$(highest 3 first) kept=$(($(chosen 1) - 499))
+	same_logs 3 $((first > kept ? first : kept)) && return $status
 }
 
 joins_a_trimmed_log() {

@@ -13,8 +13,7 @@ has_name() { grep -x 'gid = app' "$(conf "$1")" && sed -i "s/^gid = app/gid = $2
 setup=(--gid app --tie-breaker 10.1.0.3)
 
 with_roles() {
-	app_is 1234 && new_group "${setup[@]}" && sed -i '1a single-copy = refuse' "$(conf 3)" &&
-		sed -i '1a priority = 7' "$(conf 2)" && on 3 up --reload "$(conf 3)" &&
+	app_is 1234 && new_group "${setup[@]}" && sed -i '1a priority = 7' "$(conf 2)" &&
 		on 2 up --reload "$(conf 2)" && values 1 5 && settled 3 1 2 3 &&
 		has_name 1 1234 && has_name 2 1234
 }

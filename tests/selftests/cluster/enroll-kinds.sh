@@ -15,7 +15,7 @@ named_hosts() {
 	paxosctl genkey --output /tmp/named.key && unchanged paxosctl genkey --output /tmp/named.key &&
 		cp -p /tmp/named.key /tmp/enroll.key || return
 	for i in 1 2 3; do
-		rebuild $i && as_host $i create $i --tie-breaker host3 --retain 10 --single-copy refuse || return
+		rebuild $i && as_host $i create $i --tie-breaker host3 --retain 10 --single-copy allow || return
 	done
 	as_host 1 settled 3 1 && is true field 3 never_lead && is false field 1 never_lead &&
 		on 1 status kv | grep ' host3$' && on 1 -j member list kv | grep -F '"name":"host1"' &&

@@ -66,7 +66,8 @@ shared_file() { # host arguments of config new...
 }
 
 no_key() {
-	shared_file 1 10.1.0.{1,2} && shared_file 2 10.1.0.{1,2} && values 1 5 && back_up 2 &&
+	shared_file 1 10.1.0.{1,2} --insecure && shared_file 2 10.1.0.{1,2} --insecure &&
+		values 1 5 && back_up 2 &&
 		stop_node 2 && blank 2 && restore_is_refused 2
 }
 
@@ -159,7 +160,7 @@ rm /etc/hosts
 # The fake systemctl starts the node, and remembers that the unit is enabled.
 enables_unit() {
 	mkdir -p /run/systemd/system /etc/paxos $saved/bin && wipe 1 && ip link set lo up &&
-		paxosctl config new "$(disk_of 1)" 127.0.0.1:7411 --output /etc/paxos/solo.conf || return
+		paxosctl config new "$(disk_of 1)" 127.0.0.1:7411 --insecure --output /etc/paxos/solo.conf || return
 	cat >$saved/bin/systemctl <<-END
 		#!/bin/sh
 		case \$2 in

@@ -128,11 +128,11 @@ ok "nodes acknowledge nothing into truncated journals" truncated_journals
 
 a_fixed_leader() {
 	three $'/^device/a retain = 10\n/^.peer [23]/a leader = never' && values 1 1100 && sleep 2 &&
-		(($(field 3 first) > 1)) && px 3 status kv --check --strict
+		(($(field 2 first) > 1 && $(field 3 first) > 1)) && px 3 status kv --check --strict
 }
 
 begin "one possible leader"
-ok "the other nodes of a raw log report no single copy" a_fixed_leader
+ok "the other nodes of a raw log trim, and report no single copy" a_fixed_leader
 
 printf '%032000d\n' {1..16} >/tmp/large
 
@@ -154,7 +154,7 @@ without_server_2() { # [setting]
 }
 
 keeps_the_copy() {
-	without_server_2 && write_and_save 11 && is 1 field 3 first && is null field 3 single_copy
+	without_server_2 'single-copy = allow' && write_and_save 11 && is 1 field 3 first && is null field 3 single_copy
 }
 
 gives_up_a_little() {
@@ -177,15 +177,22 @@ until_the_server_is_back() {
 		px 2 snapshot-installed kv "$(chosen 1)" --force && comes_true 10 is null field 3 single_copy
 }
 
-begin "a tie-breaker's copy"
+begin "a tie-breaker with single-copy = allow"
 ok "it keeps what an absent server lacks beyond three quarters of its space" keeps_the_copy
 ok "it then trims little, refuses nothing, and names the slots" gives_up_a_little
 ok "it names them after a restart too" remembers_that
 ok "the report ends when the server has caught up" until_the_server_is_back
 
+warns_early() {
+	without_server_2 && write_and_save 2 && is null field 3 reason_code && write_and_save 3 &&
+		refuses 4 'filling up' px 3 status kv --check && px 3 wait kv ready &&
+		refuses 0 'commits stop when it is full: bring back' px 3 status kv && write_and_save 4 &&
+		refuses 0 'the journal of node 3 keeps' px 1 status kv
+}
+
 refuses_values() {
-	without_server_2 'single-copy = refuse' && ! write_and_save 20 && is 1 field 3 first &&
-		is journal-second-copy field 3 reason_code && lacks 'paxosctl trim' px 3 status kv
+	! write_and_save 20 && is 1 field 3 first && is journal-second-copy field 3 reason_code &&
+		lacks 'paxosctl trim' px 3 status kv && refuses 2 'too few servers' px 3 trim kv 20
 }
 
 loses_nothing() {
@@ -194,15 +201,32 @@ loses_nothing() {
 }
 
 a_reload_allows_it() {
-	refuses_values && sed -i /single-copy/d "$(conf 3)" && px 3 up --reload "$(conf 3)" &&
-		comes_true 5 values 1 1
+	without_server_2 && refuses_values && sed -i '/^device/a single-copy = allow' "$(conf 3)" &&
+		px 3 up --reload "$(conf 3)" && comes_true 5 values 1 1
 }
 
-begin "single-copy = refuse"
-ok "the tie-breaker refuses values instead" refuses_values
+# A node of version 0.7.0 also runs with allow, although its file does not say so.
+a_reload_restores_the_default() {
+	sed -i /single-copy/d "$(conf 3)" && px 3 --idempotent up "$(conf 3)" && is false field 3 keep_copy &&
+		px 3 up --reload "$(conf 3)" && is true field 3 keep_copy
+}
+
+# Both other nodes are then tie-breakers, and fill up together.
+a_sole_server() {
+	without_server_2 && px 2 up "$(conf 2)" && px 2 wait kv ready && px 2 claim del kv libpaxos --force &&
+		refuses_values && refuses 0 'run the application on another host' px 2 status kv &&
+		px 2 claim set kv libpaxos "$(chosen 2)" --force && comes_true 10 values 1 1
+}
+
+begin "a tie-breaker's copy"
+ok "both hosts warn long before commits stop" warns_early
+ok "the tie-breaker then refuses values" refuses_values
 ok "the other server can then be lost" loses_nothing
 begin "single-copy = allow"
 ok "a reload lets the group continue" a_reload_allows_it
+ok "another one restores the default" a_reload_restores_the_default
+begin "one server"
+ok "commits stop until a second host has the application" a_sole_server
 
 # Servers 1 and 2 are one site, servers 3 and 4 another, and node 5 is the tie-breaker.
 without_a_site() {
@@ -210,7 +234,7 @@ without_a_site() {
 	rm -f /tmp/host?/kv.img
 	for i in 1 2 3 4 5; do
 		write_conf $i 1 2 3 4 5 &&
-			sed -i "s,^device.*,device = /tmp/host$i/kv.img\\nsingle-copy = refuse,
+			sed -i "s,^device.*,device = /tmp/host$i/kv.img,
 				/^.peer 5/a leader = never" "$(conf $i)" &&
 			px $i init "$(conf $i)" --size "$((i == 2 ? 32 : 16))M" --force || return
 	done
@@ -232,7 +256,7 @@ ok "the tie-breaker keeps what only one site has" without_a_site
 ok "that site can then be lost" loses_a_site
 
 replaces_a_site() {
-	without_a_site && refuses 0 'first enlarge this journal' px 5 status kv &&
+	without_a_site && refuses 0 'enlarge the journal of node 5' px 5 status kv &&
 		px 5 resize "$(conf 5)" --force --size 24M &&
 		comes_true 20 px 1 member remove kv 4 && values 1 1
 }

@@ -50,7 +50,7 @@ rolling_restart() {
 
 trim_passes_claim() {
 	px 1 claim set kv backup $(($(chosen 1) - 1)) &&
-		refuses 0 "warning: claim backup" px 1 trim kv "$(chosen 1)" &&
+		refuses 0 "warning: claim backup" px 1 trim kv "$(chosen 1)" --force &&
 		is true field 1 overtaken && px 1 claim del kv backup
 }
 

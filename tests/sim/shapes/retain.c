@@ -14,6 +14,7 @@ u64 disk_now_us;
 	paxos_ring_filling(&disk->ring, min(disk->used * 3 / 2, disk->ring.size))
 #define paxos_journal_uses(journal, eighths) \
 	(disk->used >= paxos_ring_capacity(&disk->ring) * (eighths) / 8)
+#define paxos_journal_fullness(journal)	(disk->used * 1000 / paxos_ring_capacity(&disk->ring))
 #define paxos_journal_low(journal)	paxos_ring_low(&disk->ring, disk->used)
 #define paxos_log_kept_table(log, slot)	0
 

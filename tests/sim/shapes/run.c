@@ -232,8 +232,8 @@ static void set_up(struct sim *sim)
 
 	run.tolerance = port_min((sim->config.voters - 1) / 2,
 				 (u32)port_popcount(voters & shape_servers(sim)) - 1);
-	/* With one server, this setting refuses every trim. */
-	run.refuse &= port_popcount(voters & shape_servers(sim)) > 1;
+	/* A sole server and one tie-breaker refuse every trim with this setting. */
+	run.refuse &= port_popcount(voters & shape_servers(sim)) > 1 || port_popcount(voters) != 2;
 	for (i = 0; i < SITES; i++)
 		sim->network.site_us[i] = sim_below(sim, 2) ? sim_below(sim, SITE_MAX_US) : 0;
 	faults_end(sim);

@@ -65,6 +65,11 @@ static json_t *show_flag(const struct value *value)
 	return json_boolean(load(value));
 }
 
+static json_t *show_keep_copy(const struct value *value)
+{
+	return json_boolean(load(value) != IPC_COPY_ALLOW);
+}
+
 static json_t *show_number(const struct value *value)
 {
 	return load(value) < value->row->least ? NULL : json_integer(load(value));
@@ -159,8 +164,8 @@ const struct option_row group_settings[SETTINGS_MAX] = {
 	{ "leader", "allowed|never", "whether this node may become the leader", RELOADABLE,
 	  AS_CHOICE(never_lead, false, true), SHOW("never_lead", show_flag), RUNNING(never_lead) },
 	{ "single-copy", "allow|refuse", "whether a full tie-breaker trims what servers lack",
-	  RELOADABLE, AS_CHOICE(keep_copy, false, true), SHOW("keep_copy", show_flag),
-	  RUNNING(keep_copy) },
+	  RELOADABLE, AS_CHOICE(copy_rule, IPC_COPY_ALLOW, IPC_COPY_REFUSE),
+	  SHOW("keep_copy", show_keep_copy), RUNNING(copy_rule) },
 	{ KERNEL_OPTION, SHOW("kernel", show_choice), RUNNING(kernel) },
 	{ 0 },
 };

@@ -88,19 +88,6 @@ static bool has_own_file(const struct host *host, uint16_t predecessor)
 	       !memcmp(conf->add.cluster, host->roster.answer.cluster, sizeof(conf->add.cluster));
 }
 
-static void inherit_tuning(struct host *host, const struct paxos_profile *old)
-{
-	const struct paxos_profile *list = host->roster.profile;
-	struct ipc_group_add *add = &host->conf.add;
-	const unsigned int *line = host->conf.line;
-
-	for (const struct paxos_profile *at = list; at < list + PAXOS_PROFILES; at++)
-		if (!line[SETTING(keep_copy)] && !host->single_copy && (!old || at == old))
-			add->keep_copy |= at->flags & PAXOS_PROFILE_KEEP_COPY;
-	if (old && !line[SETTING(priority)] && !add->priority)
-		add->priority = old->priority;
-}
-
 /* The application's options make a server of another host, but not of a rebuilt one. */
 static int inherit_role(struct host *host, const struct paxos_profile *old, enum succession how)
 {
@@ -161,10 +148,11 @@ int host_inherit(struct host *host, uint16_t predecessor, enum succession how)
 	int code = adopt_shared(host);
 
 	if (!code && !host->configured && (predecessor ? !old : !host->roster.profile->node))
-		warning("the group does not know %s, as with version 0.4.0: check gid, leader and single-copy in %s",
+		warning("the group does not know %s, as with version 0.4.0: check gid and leader in %s",
 			predecessor ? "the old member's settings" : "its members' settings",
 			host->conf.path);
-	inherit_tuning(host, old);
+	if (old && !host->conf.line[SETTING(priority)] && !host->conf.add.priority)
+		host->conf.add.priority = old->priority;
 	/* create may have written the file from its options, before it could reach the group. */
 	if (!code && old && (blank || host->keeps_role))
 		code = inherit_role(host, old, how);

@@ -102,8 +102,8 @@ static void print_conf(const struct conf *conf)
 		printf("  priority   %u\n", add->priority);
 	if (conf->line[SETTING(never_lead)])
 		printf("  leader     %s\n", add->never_lead ? "never" : "allowed");
-	if (add->keep_copy)
-		printf("  single-copy refuse\n");
+	if (add->copy_rule)
+		printf("  single-copy %s\n", setting_text(SETTING(copy_rule), add, text, sizeof(text)));
 	if (add->key_file)
 		output_line("  key        %s%s", add->key_file,
 			    add->insecure ? " (accepted only; this node sends unencrypted)" : "");
@@ -193,8 +193,9 @@ static bool keep_first(struct value *value)
 /* The settings for the file.  Their name is that of the file itself. */
 #define OPTIONS_OF struct ipc_group_add
 static const struct option_row config_new_options[] = {
-	{ "key-file", "FILE", "encrypt with this key; otherwise the group is unprotected",
-	  AS(keep_first, key_file) },
+	{ "key-file", "FILE", "encrypt with this key", AS(keep_first, key_file) },
+	{ "insecure", NULL, "let any host on the network read and change the log",
+	  AS_FLAG(insecure) },
 	{ "locks", NULL, "make it a lock group", AS_FLAG(locks) },
 	{ KERNEL_OPTION },
 	{ "output", "FILE", "create this file instead of printing; never overwrites one",
@@ -246,6 +247,15 @@ static char *write_conf(const struct args *args, const struct ipc_group_add *add
 	return text;
 }
 
+static int check_key_choice(const struct args *args, const struct ipc_group_add *add)
+{
+	if (add->key_file && add->insecure)
+		return args_fail(args, "--insecure cannot be combined with --key-file");
+	if (!add->key_file && !add->insecure)
+		return fail(EXIT_REFUSED, "no key: make one with paxosctl genkey and pass --key-file FILE, or pass --insecure to disable encryption");
+	return EXIT_DONE;
+}
+
 static int config_new_run(const struct args *args)
 {
 	struct ipc_group_add add = { 0 };
@@ -261,13 +271,11 @@ static int config_new_run(const struct args *args)
 		return code;
 	text = write_conf(args, &add);
 	copy = must(strdup(text));
-	code = conf_read_text("the new file", copy, &conf);
+	code = conf_read_text("the new file", copy, &conf) ?: check_key_choice(args, &add);
 	if (!code && add.name)
 		code = file_create(add.name, text, strlen(text));
 	else if (!code)
 		fputs(text, stdout);
-	if (!code && !add.key_file)
-		warning("without --key-file, any host on the network can read and change the log");
 	free(copy);
 	free(text);
 	return code;

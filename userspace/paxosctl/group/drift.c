@@ -51,6 +51,7 @@ static struct ipc_group_add running_settings(const struct ipc_status *status,
 	/* Older modules do not report these. */
 	add.mode = add.mode ?: PAXOS_MODE_MULTI;
 	add.learn = add.learn ?: PAXOS_LEARN_LEADER;
+	add.copy_rule = add.copy_rule ?: file->copy_rule;
 	add.heartbeat_ms = add.heartbeat_ms ?: file->heartbeat_ms;
 	add.election_ms = add.election_ms ?: file->election_ms;
 	return add;
@@ -74,6 +75,7 @@ static void compare_settings(struct drift *drift, enum setting_change change)
 			continue;
 		new = append(drift, live ? DIFFERENCE_LIVE : DIFFERENCE_FIXED, setting_key(i),
 			     drift->conf->line[i], a, b);
+		new->unstated = i == SETTING(copy_rule) && !drift->conf->add.copy_rule;
 		if (!live)
 			snprintf(new->obstacle, sizeof(new->obstacle), change == CHANGE_FORMAT ?
 				 "it was fixed when the disk was formatted" : NEEDS_RESTART);
@@ -242,7 +244,7 @@ int drift_refuse(const struct drift *drift, bool (*selects)(const struct differe
 /* The file need not list every member, and may list nodes that have been removed. */
 static bool contradicts(const struct difference *difference)
 {
-	return difference->kind != DIFFERENCE_PEER ||
+	return (difference->kind != DIFFERENCE_PEER && !difference->unstated) ||
 	       (settings.idempotent && difference->member && difference->after.family);
 }
 

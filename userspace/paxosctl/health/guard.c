@@ -13,6 +13,7 @@
 
 #include "../cli/output.h"
 #include "../application/application.h"
+#include "copies.h"
 #include "guard.h"
 
 #define PATIENCE_MS (2 * IPC_REPORT_MS)
@@ -105,6 +106,25 @@ static int run_guard(const struct queued *queued, struct guard *guard)
 int guard_discard(const struct queued *queued, uint64_t slot)
 {
 	return run_guard(queued, &(struct guard) { .check = check_discard, .slot = slot });
+}
+
+int guard_trim(const struct queued *queued, uint64_t slot)
+{
+	int code = guard_discard(queued, slot);
+	struct ipc_status status;
+
+	/* A state machine's trim loses nothing, and other reserved logs refuse the command. */
+	if (code || ipc_status(queued->ipc, queued->group, &status) || log_is_reserved(&status) ||
+	    slot < status.first)
+		return code;
+	for (const struct ipc_claim *at = status.claim; at < status.claim + status.claims; at++)
+		if (at->slot < slot)
+			return fail(EXIT_REFUSED, "claim %s keeps the slots after %" PRIu64 ": have its application save them and move the claim, or discard them with --force",
+				    at->name, at->slot);
+	if (copies_keeper(&status).own)
+		return fail(EXIT_REFUSED, "this tie-breaker keeps slots that too few servers have; see paxosctl status %s, or accept the risk with --force",
+			    queued->group);
+	return EXIT_DONE;
 }
 
 int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot, bool force)

@@ -9,6 +9,8 @@
 
 /* The log through @slot is to be trimmed or skipped on this node. */
 int guard_discard(const struct queued *queued, uint64_t slot);
+/* The same for a trim, which must also spare all claims and a tie-breaker's copy. */
+int guard_trim(const struct queued *queued, uint64_t slot);
 int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot, bool force);
 int guard_claim_del(const struct queued *queued, const char *name);
 /* @node is to leave the group.  @successor takes its place, or is 0.  @warn: also of risks. */

@@ -24,6 +24,7 @@
 #include "../cli/systemd.h"
 #include "../cli/text.h"
 #include "paxos/version.h"
+#include "copies.h"
 #include "unfinished.h"
 #include "verdict.h"
 #include "why.h"
@@ -236,26 +237,6 @@ static void say_restart(json_t *list, const struct ipc_status *status, const cha
 {
 	say_stop(list, status, when);
 	say(list, "then start it again: paxosctl up %s", FILE_ARGUMENT(status));
-}
-
-/* Is this a tie-breaker whose log may be the second copy of what an absent server lacks? */
-static bool say_second_copy(json_t *list, const struct ipc_status *status)
-{
-	bool keeps = status->reason_code == PAXOS_REASON_JOURNAL_SECOND_COPY;
-	bool absent = false;
-
-	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		absent |= at->voter && !at->can_vote && !at->never_lead && !at->full;
-	if (!keeps && !status->single_copy &&
-	    !(absent && status->never_lead && !log_is_reserved(status) && !status->claims &&
-	      journal_fills(status) && !journal_full(status)))
-		return false;
-	say(list, "bring back or replace the missing server, and back up a running one: acknowledged values that this node trims are lost if the running servers are lost");
-	if (keeps) {
-		say(list, "only to accept that risk and resume commits, set single-copy = allow on this node and reload");
-		say(list, "to replace or remove a server, first enlarge this journal: see journal-second-copy in troubleshooting.md");
-	}
-	return keeps || !journal_full(status);
 }
 
 static const char *log_owner(const struct ipc_status *status)
@@ -730,7 +711,7 @@ json_t *why_advice_json(const struct ipc_status *status)
 	say_state(list, status);
 	say_unrestored(list, status);
 	applications_advise(list, status);
-	if (!say_second_copy(list, status))
+	if (!copies_advise(list, status))
 		say_room(list, status);
 	say_strays(list, status);
 	keys_advise(list, status);

@@ -154,7 +154,7 @@ static int claim_list_run(const struct args *args)
 }
 
 COMMAND(claim_set, "claim set", claim_set_run, CATEGORY_SPACE, "GROUP NAME SLOT",
-	"protect this node's slots after SLOT from automatic trims", .example = "kv indexer 5000",
+	"protect this node's slots after SLOT from trims", .example = "kv indexer 5000",
 	.changes = true, .force = "raise the claim of libpaxos or Redis");
 COMMAND(claim_del, "claim del", claim_del_run, CATEGORY_SPACE, "GROUP NAME",
 	"delete a claim on this node", .example = "kv indexer", .changes = true,

@@ -52,7 +52,7 @@ static int trim_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
-	code = args->force ? EXIT_DONE : guard_discard(&queued, slot);
+	code = args->force ? EXIT_DONE : guard_trim(&queued, slot);
 	if (code)
 		return code;
 	error = ipc_trim(ipc, queued.group, slot, args_has(args, "all"), queued.timeout_ms);
@@ -105,10 +105,9 @@ static int snapshot_installed_run(const struct args *args)
 
 COMMAND(trim, "trim", trim_run, CATEGORY_SPACE, "GROUP SLOT",
 	"discard the log through SLOT on this node", .example = "kv 5000", .options = trim_options,
-	.notes = "This cannot be undone, so save the application's state through SLOT first. On "
-		 "this node, only the claims of libpaxos and Redis prevent the trim. A kernel "
-		 "state machine first writes a checkpoint, and all nodes trim to that.",
-	.changes = true, .force = "discard slots that libpaxos or Redis has not saved");
+	.notes = "This cannot be undone, so save the application's state through SLOT first. A "
+		 "kernel state machine first writes a checkpoint, and all nodes trim to that.",
+	.changes = true, .force = "discard slots that a claim or a tie-breaker keeps");
 COMMAND(snapshot_installed, "snapshot-installed", snapshot_installed_run, CATEGORY_SPACE,
 	"GROUP SLOT", "resume learning after installing a snapshot through SLOT",
 	.example = "kv 5000", .changes = true,

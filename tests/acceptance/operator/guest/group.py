@@ -76,7 +76,7 @@ class Group:
         return min((len(self.voters) - 1) // 2, sum(node.serves for node in self.voters) - 1)
 
     def refuses_single_copy(self):
-        return self.settings.get("single-copy") == "refuse"
+        return self.settings.get("single-copy") != "allow"
 
     def pick(self, *excluded):
         return self.rng.choice([node for node in self.connected() if node not in excluded])

@@ -63,7 +63,7 @@ class Trial:
     def bootstrap(self):
         group, shape = self.group, self.shape
         transcript.step("bootstrap")
-        group.settings |= {"single-copy": shape.refuse and "refuse",
+        group.settings |= {"single-copy": shape.tie_breakers and not shape.refuse and "allow",
                            "learn": shape.broadcast and "broadcast"}
         group.network.connect(dict(zip(group.hosts, shape.positions_ms)))
         if group.with_machine:
@@ -183,7 +183,7 @@ class Trial:
         if full := [node for node in group.running()
                     if not node.serves and node.host.status()["disk"]["used"] > JOURNAL_BYTES // 2]:
             time.sleep(SETTLE_S)  # the other servers fetch the log
-            group.settings["single-copy"] = None
+            group.settings["single-copy"] = "allow"
             group.distribute(full)
 
     def run(self, tally):
