@@ -211,15 +211,17 @@ int ipc_results_again(struct ipc *ipc)
 
 static int run(const char *line)
 {
+	char forced[256];
 	int code;
 
+	snprintf(forced, sizeof(forced), "%s --force", line);
 	kernel.first_us = 0;
 	kernel.seen = 0;
 	kernel.asked_again = 0;
 	kernel.most = 0;
 	kernel.sockets = sockets[0].open;	/* which the tool keeps */
 	capture();
-	code = line_run(&bench_command, line);
+	code = line_run(&bench_command, forced);
 	release();
 	return code;
 }

@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -34,6 +35,10 @@ static struct scene {
 	unsigned int down_s;	/* the module is unloaded from half a second until this time */
 	int result[128];	/* by letter: an errno, NO_REPLY, or a negative errno of send */
 	int error;		/* of a queued command or, if negative, of each dump of slots */
+	bool silent;		/* a queued command gets no result */
+	unsigned int change_ms;	/* if not 0, the node has @next_state from this time on */
+	uint8_t next_state;
+	bool timed;		/* @calls ends with the command's duration, such as "2 s" */
 	const char *input;
 	const char *later;	/* further input, which comes after a second */
 	bool file;		/* the input is a regular file, not a pipe */
@@ -112,14 +117,17 @@ int ipc_barrier(struct ipc *ipc, const char *group, uint32_t ms) { return !note(
 
 int ipc_await(struct ipc *ipc, struct ipc_result *result, int timeout_ms)
 {
-	*result = (struct ipc_result) { .slot = strlen(scene.log), .error = scene.error };
-	return 0;
+	*result = (struct ipc_result) { .slot = strlen(scene.log), .error = MAX(scene.error, 0) };
+	return scene.silent ? usleep(timeout_ms * 1000) - ETIMEDOUT : 0;
 }
 
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 {
 	*status = node;
 	status->delivered = delivered();
+	status->state_ms += elapsed_us / 1000;
+	if (scene.change_ms && elapsed_us >= scene.change_ms * 1000)
+		status->state = scene.next_state;
 	return is_down() ? -ENOENT : 0;
 }
 
@@ -210,6 +218,8 @@ static void run_child(const char *text, int output)
 	unused = dup(STDIN_FILENO);
 	close(unused);
 	code = command_line(line.count, line.word, false);
+	if (scene.timed)
+		note("%llu s", elapsed_us / SECOND);
 	/* A batch continues, so the command must leave the descriptors as they were. */
 	exit(scene.later || dup(STDIN_FILENO) == unused ? code : 99);
 }
@@ -284,8 +294,13 @@ static void test_resumed_streams(void)
 	     "1\n2\n" WARNS "1 further values are chosen*\n", .input = "a\nb\nc\n",
 	     .result['b'] = EALREADY);
 	CASE("an incomplete line from a pipe is held back", CLIENT, 2,
-	     "*no ending*a newline; at least the first 1 lines are chosen; repeat the same*\n",
+	     "*no ending*a newline (echo >>FILE); at least the first 1 lines are chosen; repeat*\n",
 	     .log = "a", .input = "a\nb", .calls = "barrier a1! ");
+	CASE("so is that of a file, after the earlier lines", CLIENT, 2,
+	     "1\n*no ending*; at least the first 1 lines are chosen; repeat the same*\n",
+	     .input = "a\nb", .file = true, .calls = "barrier a1! ");
+	CASE("without a client id, the last line needs no ending", LINES, 0, "1\n2\n",
+	     .input = "a\nb", .file = true);
 	CASE("a lagging node catches up first", CLIENT, 0, SKIPPED("1 line") "\n",
 	     .log = "a", .late_s = 1, .input = "a\n");
 	strcpy(node.reason, "slow");
@@ -302,9 +317,9 @@ static void test_resumed_streams(void)
 	CASE("another failure is not called an eviction", CLIENT, 3, "*line 2 is*suspended*\n",
 	     .log = "xy", .input = "a\nb\n", .result['a'] = ESTALE, .result['b'] = EIO);
 	node.peer[0].log_format_max = 4;
-	CASE("without order, the prefix ends at the first failure", LINES, 3,
-	     WARNS "*reordered*\n1\n2\n*line 2 is*first 1 lines are chosen, and any of the next 2 may be\n",
-	     .input = "a\nb\nc\n", .result['b'] = ETIMEDOUT, .calls = "abc ");
+	CASE("it takes other values singly too, and none after a failure", LINES, 3,
+	     "1\n*line 2 is*first 1 lines are chosen, and up to 1 more may follow them in order\n",
+	     .input = "a\nb\nc\n", .result['b'] = ETIMEDOUT, .calls = "a b ");
 }
 
 static void test_prefixes(void)
@@ -404,8 +419,80 @@ static void test_readers(void)
 	node.snapshot = 2;
 	CASE("a follower reports a missing snapshot at once", FOLLOW, 0,
 	     "a\n" WARNS "*snapshot through slot 2*\nb\n", .log = "ab", .late_s = 2);
-	CASE("a node that has that slot only warns", "learn kv --raw", 0,
+	CASE("with --local, a node that has that slot only warns", "learn kv --raw --local", 0,
 	     "a\nb\n" WARNS "this node may have stopped learning*\n", .log = "ab");
+}
+
+#define LEARN "learn kv --raw"
+#define DOUBT(why) "paxosctl: the output may lack acknowledged values: " why "; see *--local\n"
+
+static void test_current_readers(void)
+{
+	reset_node(5);
+	node.election_ms = 1000;
+	CASE("learn waits for a value that the node lacks", LEARN, 0, "a\nb\n", .log = "ab",
+	     .late_s = 2, .timed = true, .calls = "barrier 2 s");
+	CASE("so does --tail", LEARN " --tail 1 --count 1", 0, "b\n", .log = "ab", .late_s = 2);
+	CASE("and a range that is incomplete", LEARN " --from 2 --count 2", 0, "b\nc\n",
+	     .log = "abc", .late_s = 2);
+	CASE("a complete range needs no barrier", LEARN " --from 2 --count 1", 0, "b\n",
+	     .log = "abc", .late_s = 2, .calls = "");
+	CASE("neither does --local", LEARN " --local", 0, "a\n", .log = "ab", .late_s = 2,
+	     .calls = "");
+	CASE("--local excludes --sync", LEARN " --local --sync", 1, "*be combined*\n");
+	CASE("a node that does not catch up prints its log, and fails", LEARN, 4,
+	     "a\n" DOUBT("*only 1 of 2 slots"), .log = "ab", .late_s = 11);
+	CASE("a failed barrier has the same status", LEARN, 4, "a\n" DOUBT("*"), .log = "a",
+	     .error = EIO);
+	CASE("--sync prints nothing then", LEARN " --sync", 4, "paxosctl: no quorum*\n", .log = "a",
+	     .error = EHOSTUNREACH);
+	CASE("the loss of the quorum ends the wait for the barrier", LEARN, 4,
+	     "a\n" DOUBT("no-quorum"), .log = "a", .silent = true, .change_ms = 1000,
+	     .next_state = PAXOS_STATE_NO_QUORUM, .timed = true, .calls = "barrier 1 s");
+	CASE("and the wait for its slot", LEARN, 4, "a\n" DOUBT("no-quorum"), .log = "ab",
+	     .late_s = 9, .change_ms = 1000, .next_state = PAXOS_STATE_NO_QUORUM,
+	     .timed = true, .calls = "barrier 1 s");
+	CASE("the next slot is a position", LEARN " --from 3", 0, "", .log = "ab");
+	CASE("a later one is not", LEARN " --from 4", 5, "*ends at slot 2, so slot 4*\n", .log = "ab");
+	CASE("unless the node may lag", LEARN " --from 4 --local", 0, "", .log = "ab");
+	CASE("or is known to", LEARN " --from 4", 4, DOUBT("*"), .log = "ab", .error = EIO);
+
+	node.mode = PAXOS_MODE_BASIC;
+	node.disk_size = 16 << 20;
+	node.disk_used = 12 << 20;
+	CASE("mode basic passes a barrier too", LEARN, 0, "a\n", .log = "a", .calls = "barrier ");
+	node.disk_used++;
+	CASE("but not in the journal's reserve", LEARN, 4, "a\n" DOUBT("the journal is full*"),
+	     .log = "a", .calls = "");
+	node.mode = PAXOS_MODE_MULTI;
+	CASE("where a leader's barrier needs no space", LEARN, 0, "a\n", .log = "a");
+
+	node.state = PAXOS_STATE_NO_QUORUM;
+	node.peer[0].voter = true;
+	CASE("a node that has just started waits for its peers", LEARN, 0, "a\n", .log = "a",
+	     .change_ms = 900, .next_state = PAXOS_STATE_OK, .calls = "barrier ");
+	CASE("but only for an election timeout", LEARN, 4, "a\n" DOUBT("no-quorum"), .log = "a",
+	     .timed = true, .calls = "1 s");
+	node.peer[0].heard = true;
+	CASE("a node that has lost its quorum fails at once", LEARN, 4, "a\n" DOUBT("no-quorum"),
+	     .log = "a", .timed = true, .calls = "0 s");
+}
+
+static void test_guards(void)
+{
+	reset_node(5);
+	CASE("config new needs a key", "config new /d 10.0.0.1", 2, "*--key-file*--insecure*\n");
+	CASE("or --insecure, but not both", "config new /d 10.0.0.1 --insecure --key-file /k", 1,
+	     "*cannot be combined*\n");
+	CASE("bench refuses a log with a value", "bench kv", 2, "*may be in use*--force\n",
+	     .log = "..a.", .calls = "barrier ");
+	CASE("also on a node that lacks it yet", "bench kv", 2, "*may be in use*\n", .log = "..a",
+	     .late_s = 1);
+	node.first = 3;
+	CASE("or whose values are trimmed", "bench kv", 2, "*may be in use*\n", .log = "aa.");
+	node.first = 1;
+	node.claims = 1;
+	CASE("or that has a claim", "bench kv", 2, "*may be in use*\n", .log = ".");
 }
 
 int main(void)
@@ -416,5 +503,7 @@ int main(void)
 	test_prefixes();
 	test_values();
 	test_readers();
+	test_current_readers();
+	test_guards();
 	return tap_done();
 }

@@ -52,8 +52,6 @@ class KeepsLog(dict):
               'For a new, empty group, first run paxosctl retire made on every host"}}\n')
 
 
-NO_KEY = "paxosctl: warning: without --key-file, any host on the network can read and change the log\n"
-
 
 # Here each command is tried on a group that is not there, and by somebody without rights.
 SWEEP = object()
@@ -222,7 +220,7 @@ sed /10.1.0.2/s/7400/7500/ /tmp/kv.conf >/tmp/moved && mkdir -p /tmp/other &&
 mkdir -p /tmp/common
 { grep -v listen /tmp/kv.conf; printf '%s\\n' '[peer 1]' 'address = 10.1.0.1:7400'; } >/tmp/common/kv.conf
 mkdir -p /tmp/init /tmp/blank
-paxosctl config new /dev/vde 10.1.0.1:7400 10.1.0.2:7400 10.1.0.3:7400 |
+paxosctl config new /dev/vde 10.1.0.1:7400 10.1.0.2:7400 10.1.0.3:7400 --insecure |
 	sed 's/^cluster = .*/cluster = 2d6c1e0a-0000-4000-8000-000000000001/' >/tmp/init/kv.conf
 grep -v cluster /tmp/init/kv.conf >/tmp/blank/kv.conf
 printf 'one\\ntwo\\nthree\\n' >/tmp/lines
@@ -282,8 +280,9 @@ STORY = [
     (1, "config check /tmp/common/kv.conf", 0, {**CHECKED, "node": 1, "listen": "10.1.0.1:7400"}),
     (1, "config check /tmp/sealed.conf", 0, {**CHECKED, "group": "sealed", "key_file": "/tmp/kv.key"}),
     (1, "config check /tmp/bad.conf", 1, "/tmp/bad.conf:4: unknown key 'insecur'"),
-    (1, "config new /dev/vda 10.1.0.1:7400 10.1.0.2:7400", 0,
-     Text(r"(?s)\[group\]\ndevice = .*", NO_KEY)),
+    (1, "config new /dev/vda 10.1.0.1:7400", 2, "no key"),
+    (1, "config new /dev/vda 10.1.0.1:7400 10.1.0.2:7400 --insecure", 0,
+     Text(r"(?s)\[group\]\ndevice = .*")),
     (1, "config new /dev/vda 10.1.0.1:7400 --key-file /etc/paxos/kv.key", 0,
      Text(r"(?s)\[group\]\n.*\nkey_file = /etc/paxos/kv.key\n\n.*")),
     (1, "config new /dev/vda 10.1.0.1:7400 --key-file kv.key", 1, "an absolute path"),
@@ -392,7 +391,8 @@ STORY = [
     (1, "learn kv --from 2 --count 3", 0, Lines(ENTRY, 3)),
     (1, "learn kv --follow --count 5", 0, Lines(ENTRY, 5)),
     (1, "learn kv --raw", 0, Text(r"(?s).*hello\nhello\na\nb\nc\n.*one\ntwo\nthree\n.*once\n")),
-    (1, "learn kv --from 999999", 0, Text("")),
+    (1, "learn kv --from 999999", 5, "is not a position in it"),
+    (1, "learn kv --from 999999 --local", 0, Text("")),
     (1, "learn kv --decode", 0, Lines(ENTRY)),
     (1, "learn kv --since 2025-03-14", 5, "no entry of libpaxos"),
     (1, "learn kv --since 2025-02-30", 1, "--since expects a local time"),
@@ -420,13 +420,14 @@ STORY = [
     (1, "stats --textfile /tmp/absent/paxos.prom", 5, "cannot write"),
     (1, "stats kv --reset", 0, STATS),
     (1, "stats --reset", 0, [STATS]),
-    (1, "bench kv --seconds 1 --clients 4", 0, BENCH),
-    (1, "bench kv --seconds 1 --rate 20 --size 100", 0, BENCH),
+    (1, "bench kv --force --seconds 1 --clients 4", 0, BENCH),
+    (1, "bench kv --force --seconds 1 --rate 20 --size 100", 0, BENCH),
+    (1, "bench kv", 2, "may be in use"),
     (1, "bench kv --clients 0", 1, "--clients"),
     (1, "bench kv --size 99999", 1, "--size"),
     (1, "bench kv --rate x", 1, "--rate"),
     (1, "bench kv --seconds 0", 1, "--seconds"),
-    (1, "bench kv --plot /nowhere/x.svg", 1, "/nowhere/x.svg"),
+    (1, "bench kv --force --plot /nowhere/x.svg", 1, "/nowhere/x.svg"),
     (1, "top -j", 1, "use status, stats or monitor"),
 
     # A program on libpaxos.
@@ -584,7 +585,7 @@ STORY = [
     (1, "inspect /dev/vda", 4, INSPECTED),
 
     # A lock group of one node.
-    (1, "config new /dev/vda 10.1.0.1:7400 --locks", 0, Text(r"(?s).*\nlocks = yes\n.*", NO_KEY)),
+    (1, "config new /dev/vda 10.1.0.1:7400 --insecure --locks", 0, Text(r"(?s).*\nlocks = yes\n.*")),
     f"paxosctl format /dev/vda --cluster {CLUSTER} --node 1 --voters 1 --size 16M --force",
     (1, f"{LOCK_ADD} --retain 5", 1, "--retain cannot be combined with --locks"),
     (1, LOCK_ADD, 6, "needs the paxos_lock kernel module"),
@@ -673,8 +674,8 @@ STORY = [
     "px 1 sandbox down && rmmod paxos_lock",
 
     # Groups for other kernel modules.
-    (1, "config new /dev/vda 10.1.0.1:7400 --kernel exclusive", 0,
-     Text(r"(?s).*\nkernel = exclusive\n.*", NO_KEY)),
+    (1, "config new /dev/vda 10.1.0.1:7400 --insecure --kernel exclusive", 0,
+     Text(r"(?s).*\nkernel = exclusive\n.*")),
     (1, f"{LOCK_ADD} --kernel machine", 1, "--locks cannot be combined with --kernel"),
     (1, "sandbox up --locks --kernel machine", 1, "--locks cannot be combined with --kernel"),
     (1, "sandbox up 2 --kernel machine --gid nogroup --size 16M", 0, {**SANDBOX, "created": True}),
@@ -686,11 +687,11 @@ STORY = [
     (1, "genkey", 0, {"key": re.compile("[A-Za-z0-9+/]{43}=")}),
     (1, "genkey --output /tmp/spare.key", 0, {"file": "/tmp/spare.key", "changed": True, "steps": ["key"]}),
     (1, "config new /dev/vda 10.1.0.1 --key-file /tmp/spare.key --output /tmp/spare.conf", 0, Text("")),
-    (1, "config new /dev/vda 10.1.0.1 --output /tmp/spare.conf", 2, "exists"),
+    (1, "config new /dev/vda 10.1.0.1 --insecure --output /tmp/spare.conf", 2, "exists"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img --size 16M --for raw "
         "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, OnTmpfs(ENROLLED)),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --force", 0, KeepsLog(ENROLLED, changed=False)),
-    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --single-copy refuse", 2, "single-copy differs"),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --single-copy allow", 2, "single-copy differs"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --service app --single-copy x", 1, "single-copy"),
     (2, "join /tmp/two/made.conf 10.1.0.1:7470 --server --tie-breaker", 1, "cannot be combined"),
     (2, "join /tmp/two/made.conf 10.1.0.1:7470 --key-file /tmp/made.key --single-copy refuse --service app",

@@ -44,7 +44,7 @@ load() {
 	local way=$1 from=$2 depth=$3 size=$4 ms=$5 node=${!2} result
 	counts >/dev/null
 	case $way in
-	netlink) result=$(px "$node" -j bench kv --clients "$depth" --size "$size" \
+	netlink) result=$(px "$node" -j bench kv --force --clients "$depth" --size "$size" \
 			--seconds "$(printf '%d.%03d' $((ms / 1000)) $((ms % 1000)))") ;;
 	api)	 result=$(in_kernel "$node" load "$depth" "$size" "$ms") ;;
 	thread)	 result=$(in_kernel "$node" load 0 "$size" "$ms") ;;

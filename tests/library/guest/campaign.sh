@@ -77,7 +77,7 @@ large_values() { until_trimmed "$1" fill "$1" 20; }
 
 small_values() {
 	local host
-	host=$(leader "$1") && until_trimmed "$1" px "$host" bench kv --clients 1 --size 64 --seconds 0.1
+	host=$(leader "$1") && until_trimmed "$1" px "$host" bench kv --force --clients 1 --size 64 --seconds 0.1
 }
 
 faults=(small_values kill_all kill_while_saving restart_node long_partition kill_while_fetching)

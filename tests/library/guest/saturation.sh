@@ -14,7 +14,7 @@ writes() { ask "$1" SET a 1 && ask "$1" GET a; }
 occupy_cpu() {
 	local host jobs=() job
 	for host in 1 2 3; do
-		px $host bench kv --clients 32 --seconds 15 &
+		px $host bench kv --force --clients 32 --seconds 15 &
 		jobs+=($!)
 	done
 	for job in "${jobs[@]}"; do wait "$job" || return; done

@@ -106,7 +106,7 @@ backlog_is_charged_to_its_sender() {
 deepest_bench_is_not_refused() {
 	local json
 	network_up 2 && format_disks 2 --size 250M && start_cluster 2 && netem 2 delay 5ms || return
-	json=$(enter bench && px "$(leader 1)" -j bench kv --clients 4096 --size 32768 --seconds 0.3)
+	json=$(enter bench && px "$(leader 1)" -j bench kv --force --clients 4096 --size 32768 --seconds 0.3)
 	local status=$?
 	echo "$json; charged: $(charged_kib bench) KiB"
 	netem 2 off
@@ -268,7 +268,7 @@ services_keep_a_share() {
 		echo $! >$cgroups/services/cgroup.procs
 	done
 	for ((i = 0; i < 10; i++)); do
-		paxosctl bench "g$i-1" --clients 16 --size 32768 --seconds 0.8 >/dev/null 2>&1 &
+		paxosctl bench "g$i-1" --force --clients 16 --size 32768 --seconds 0.8 >/dev/null 2>&1 &
 		clients+=($!)
 	done
 	sleep 0.3

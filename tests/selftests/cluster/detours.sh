@@ -22,7 +22,7 @@ delay_writes() { # node milliseconds
 }
 
 chosen() { # node seconds bench's options...: prints the number of chosen values
-	json_value chosen "$(px "$1" -j -t 8 bench kv --seconds "${@:2}")"
+	json_value chosen "$(px "$1" -j -t 8 bench kv --force --seconds "${@:2}")"
 }
 
 # as_good_as_cut DEVICE NODE BENCH_OPTION...: after 10 s of load, NODE has at least 0.8 of the rate
@@ -110,14 +110,14 @@ no_pause() {
 detour_outlasts_outage() {
 	add_switch && with_tie_breaker && impair_switch loss 30% &&
 		chosen 2 8 --clients 2 --rate 10 --size 16384 || return
-	px 2 -j bench kv --clients 2 --rate 10 --size 16384 --seconds 9 >/tmp/bench &
+	px 2 -j bench kv --force --clients 2 --rate 10 --size 16384 --seconds 9 >/tmp/bench &
 	sleep 1 && tc qdisc replace dev x1 root netem loss 100% &&
 		sleep 2 && impair_switch loss 30% && no_pause
 }
 
 removal_does_not_pause() {
 	three_voters && netem 3 off || return
-	px 3 -j bench kv --clients 1 --rate 50 --seconds 4 >/tmp/bench &
+	px 3 -j bench kv --force --clients 1 --rate 50 --seconds 4 >/tmp/bench &
 	sleep 1 && px 1 member remove kv 1 && no_pause
 }
 

@@ -44,7 +44,7 @@ transfer_overrides_priority() {
 		shared_file 1 && reload_all && comes_true 6 leads 1
 }
 
-keep_writing() { px "$1" bench kv --clients 1 --rate 5 --seconds "$2" >/dev/null; } # node seconds
+keep_writing() { px "$1" bench kv --force --clients 1 --rate 5 --seconds "$2" >/dev/null; } # node seconds
 
 slow_leader_hands_over() {
 	delay_writes 1 20 && keep_writing 3 4 && leads 2 && is true field 1 slow_disk &&

@@ -89,7 +89,7 @@ keep() { ./wire keep v2 /tmp/kept 30; }
 others_come() { # node number
 	local slot end=$(($(count_of "$1" received) + $2))
 	while [ "$(count_of "$1" received)" -lt $end ]; do
-		px 1 bench kv --clients 1 --size 16 --seconds 1 --rate 1000 >/dev/null &&
+		px 1 bench kv --force --clients 1 --size 16 --seconds 1 --rate 1000 >/dev/null &&
 			slot=$(chosen 1) && on_all -t 30 wait kv chosen "$slot" &&
 			on_all -t 30 trim kv "$slot" || return
 	done

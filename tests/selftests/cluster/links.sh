@@ -8,7 +8,7 @@ checks_say() { # status text node...
 	for i in "${@:3}"; do refuses "$1" "$2" px "$i" status kv --check || return; done
 }
 
-large_values() { px "$1" -t 20 bench kv --clients 2 --size 2048 --rate 10 --seconds "$2" >/dev/null; }
+large_values() { px "$1" -t 20 bench kv --force --clients 2 --size 2048 --rate 10 --seconds "$2" >/dev/null; }
 
 # Under random loss, each link is judged at its own time.
 links_are_named() { # fault

@@ -33,7 +33,7 @@ sent_by_leader() { cat /sys/class/net/v1/statistics/rx_bytes; }
 followers_feed_learners() {
 	local before json copies lag
 	before=$(sent_by_leader)
-	json=$(on_thin_leader at 1 chrt -f 2 paxosctl -j -t 30 bench kv --size 1024 --rate 400 \
+	json=$(on_thin_leader at 1 chrt -f 2 paxosctl -j -t 30 bench kv --force --size 1024 --rate 400 \
 		--seconds 2) && is 800 json_value chosen "$json" || return
 	lag=$(($(chosen 1) - $(chosen "$members")))
 	copies=$((($(sent_by_leader) - before) / (800 * 1024)))

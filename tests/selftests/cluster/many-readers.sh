@@ -16,7 +16,7 @@ sleeps() { awk '/^voluntary/ { print $2 }' "/proc/$(head -n 1 /tmp/readers)/stat
 # A reader checks for a restart once a second.
 readers_stay_asleep() {
 	local before json woken
-	before=$(sleeps) && json=$(px 1 -j -t 30 bench kv --rate 200 --seconds 2) &&
+	before=$(sleeps) && json=$(px 1 -j -t 30 bench kv --force --rate 200 --seconds 2) &&
 		is 400 json_value chosen "$json" || return
 	woken=$(($(sleeps) - before))
 	echo "a reader woke $woken times"

@@ -57,7 +57,7 @@ goes_on_during() {
 	local i json ballot pids=()
 	ballot=$(field 1 ballot) || return
 	for i in 1 2 3; do
-		px $i -j bench kv --clients 1 --rate 50 --seconds 4 >"/tmp/bench$i" &
+		px $i -j bench kv --force --clients 1 --rate 50 --seconds 4 >"/tmp/bench$i" &
 		pids+=($!)
 	done
 	sleep 1 && "$@" || return

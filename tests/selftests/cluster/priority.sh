@@ -39,7 +39,7 @@ beside_hogs() (
 
 commits() { # node
 	local json
-	json=$(px "$1" -j bench kv --clients 64 --seconds 0.1) && json_value chosen "$json"
+	json=$(px "$1" -j bench kv --force --clients 64 --seconds 0.1) && json_value chosen "$json"
 }
 
 # Print the throughput beside eight busy tasks, as a percentage of the throughput without them.
@@ -73,7 +73,7 @@ hogs_percent() { # node
 	local pids hog engine
 	read -ra pids <<<"$(engines | xargs)"
 	hog=$(cpu_ns "${hogs[@]}") engine=$(cpu_ns "${pids[@]}")
-	px "$1" bench kv --clients 16 --size 32768 --seconds 0.25 >/dev/null || return
+	px "$1" bench kv --force --clients 16 --size 32768 --seconds 0.25 >/dev/null || return
 	hog=$(($(cpu_ns "${hogs[@]}") - hog)) engine=$(($(cpu_ns "${pids[@]}") - engine))
 	echo $((100 * hog / (hog + engine)))
 }

@@ -53,9 +53,9 @@ set_up() {
 
 batch() { printf '%s\n' "$@" | px "$host" -t 60 -B -; } # command...
 
-do_proposals() { batch "bench kv --clients 256 --seconds 3" "propose kv x --client $host --seq $attempt"; }
+do_proposals() { batch "bench kv --force --clients 256 --seconds 3" "propose kv x --client $host --seq $attempt"; }
 
-do_long_values() { batch "bench kv --clients 2 --size 20000 --seconds 0.1" && sleep 10; }
+do_long_values() { batch "bench kv --force --clients 2 --size 20000 --seconds 0.1" && sleep 10; }
 
 # Some of these proposers are killed while they wait.
 do_swarms() { timeout -s KILL 60 ./swarm kv 3 4 1 "$RANDOM" $state/answers /run/netns/n{1,2,3}; }

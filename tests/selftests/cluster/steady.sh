@@ -52,7 +52,7 @@ all_keep_up() { # while process $1 runs; $2 slots are kept
 bears() { # bytes of a value, node of the client, options of bench...
 	local loader status=0 keep=2000
 	[ "$1" -lt 4096 ] || keep=$(((8 << 20) / $1))
-	px "$2" -t 60 bench kv --size "$1" --seconds $load_seconds "${@:3}" >/tmp/load 2>&1 &
+	px "$2" -t 60 bench kv --force --size "$1" --seconds $load_seconds "${@:3}" >/tmp/load 2>&1 &
 	loader=$!
 	all_keep_up $loader $keep || status=1
 	wait $loader || status=1
@@ -79,7 +79,7 @@ steady() { # name of the load, arguments of bears...
 # The disks hold this load without a trim, which could pass the lagging node.
 catches_up_after_overload() {
 	local most i
-	trim_behind 50 && px 1 -t 60 bench kv --size 28672 --seconds 2 --clients 128 &&
+	trim_behind 50 && px 1 -t 60 bench kv --force --size 28672 --seconds 2 --clients 128 &&
 		most=$(highest 3) && sleep 3 || return
 	for i in 1 2 3; do
 		is "$most" chosen $i || return

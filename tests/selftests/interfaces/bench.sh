@@ -16,6 +16,11 @@ load_has() { grep -o "\"$1\":[0-9.]*" /tmp/load | sed 's/.*://; q'; } # key
 
 values() { px 1 learn kv --raw | grep -c '^[0-9]* \.*$'; }
 
+spares_real_values() {
+	px 1 -t 30 propose kv real && refuses 2 'may be in use' px 2 bench kv --seconds 0.1 &&
+		loads 0 2 --seconds 0.1 --clients 1 --force
+}
+
 # The log has as many more as were chosen, all of them different.
 closed() {
 	local before
@@ -67,7 +72,7 @@ no_quorum() {
 	local node status
 	node=$(follower 3)
 	cut_off "$node"
-	is_state "$node" no-quorum '1 of 3' && loads 4 "$node" -t 1 --clients 2 --seconds 1
+	is_state "$node" no-quorum '1 of 3' && loads 4 "$node" -t 1 --force --clients 2 --seconds 1
 	status=$?
 	plug_in "$node"
 	grep '"code":4' /tmp/load-error && [ $status = 0 ] && is 0 load_has chosen &&
@@ -83,5 +88,6 @@ ok "bench: open loop: as many as the rate says" open
 ok "bench: a picture" picture
 ok "bench: the leader leaves in the middle" leader_leaves
 ok "bench: no quorum is exit 4" no_quorum
+ok "bench: a log with a real value needs --force" spares_real_values
 ok "bench: no such group" refuses 5 'nope' px 1 bench nope
 ok "bench: stop" stop_cluster 3

@@ -26,7 +26,7 @@ comes() { comes_true 60 shows "$1"; }
 
 # A proposal now and then, so that there is something to see.
 load_on() {
-	at 1 paxosctl bench kv --rate 40 --seconds 600 -t 60 >/tmp/bench 2>&1 &
+	at 1 paxosctl bench kv --force --rate 40 --seconds 600 -t 60 >/tmp/bench 2>&1 &
 }
 
 load_off() {

@@ -28,7 +28,7 @@ load_crosses_a_trim() { # MiB of journal, seconds
 	paxosctl format /dev/nullb0 --cluster new --node 1 --voters 1 --size "$1M" --force &&
 		start_retaining || return
 	read=$(kib_read)
-	out=$(px 1 -j bench kv --size 32768 --clients 64 --rate $rate --seconds "$2") || return
+	out=$(px 1 -j bench kv --force --size 32768 --clients 64 --rate $rate --seconds "$2") || return
 	printf '%s' "$1 MiB, automatic trim: longest commit $(json_value max "$out") us, " >>/tmp/trims
 	read_little_since "$read" && [ "$(first_slot)" -gt 1 ] &&
 		[ "$(json_value sent "$out")" = "$(json_value chosen "$out")" ] &&

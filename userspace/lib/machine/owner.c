@@ -8,13 +8,13 @@
  */
 #include <errno.h>
 
+#include "../filler.h"
 #include "../history.h"
 #include "machine.h"
 
 #define SAMPLE_SLOTS 256
 #define STRAY_MAX 100		/* values among those, for example from a test of a new group */
 #define STEP_SLOTS 1024
-#define BENCH_DIGITS 20
 
 static unsigned int list_applications(const struct ipc_claim *list, unsigned int claims,
 				      unsigned int unclaimed)
@@ -38,25 +38,15 @@ static unsigned int find_applications(const struct ipc_status *status)
 	return set;
 }
 
-/*
- * Every release of paxosctl bench writes a number, a space and dots.  A short value is only the
- * number, and counts if such numbers are padded with zeroes.
- */
+/* A short value of paxosctl bench is only a number.  It counts if such numbers are padded. */
 static bool is_benchmark(struct log_sample *sample, const char *value, size_t size)
 {
-	size_t at = 0;
+	enum filler_match match = filler_match(value, size);
 
-	while (at < size && at < BENCH_DIGITS && value[at] >= '0' && value[at] <= '9')
-		at++;
-	if (at == size) {
-		sample->padded |= (!size || value[0] == '0') << size;
-		return sample->padded >> size & 1;
-	}
-	if (!at || value[at++] != ' ')
-		return false;
-	while (at < size && value[at] == '.')
-		at++;
-	return at == size;
+	if (match != FILLER_MAYBE)
+		return match == FILLER_YES;
+	sample->padded |= (!size || value[0] == '0') << size;
+	return sample->padded >> size & 1;
 }
 
 static int add_to_sample(void *context, uint64_t slot, const void *value, size_t size)

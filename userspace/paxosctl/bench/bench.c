@@ -19,6 +19,7 @@
 #include "../log/outcome.h"
 #include "../cli/output.h"
 #include "../health/queued.h"
+#include "filler.h"
 #include "load.h"
 #include "plot.h"
 
@@ -219,6 +220,9 @@ static int start(const struct args *args, struct load *load, const char *path)
 	error = ipc_status(load->ipc, load->group, &status);
 	if (error)
 		return ipc_fail(load->ipc, error);
+	code = args->force ? EXIT_DONE : filler_check_log(load->ipc, &status);
+	if (code)
+		return code;
 	if (path)
 		plot = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
 	if (path && plot < 0)
@@ -260,4 +264,4 @@ static int bench_run(const struct args *args)
 COMMAND(bench, "bench", bench_run, CATEGORY_MONITOR, "GROUP",
 	"measure throughput and latency by proposing values",
 	.example = "sandbox1 --clients 8 --seconds 5", .options = bench_options,
-	.notes = "The values stay in the log.");
+	.notes = "The values stay in the log.", .force = "also use a log that may have real values");

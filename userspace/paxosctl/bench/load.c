@@ -20,6 +20,7 @@
 #include <sys/time.h>
 
 #include "../log/outcome.h"
+#include "filler.h"
 #include "load.h"
 
 #define GRACE_MS 5000		/* beyond a proposal's timeout, for the kernel's answer */
@@ -189,24 +190,6 @@ static uint64_t wanted(const struct load *load, uint64_t now)
 	return sooner(due, window);
 }
 
-#define DIGITS 20
-
-/* Values differ: the number of each stands in front, as much of it as there is room for. */
-static void first_value(struct load *load)
-{
-	memset(load->value, '.', load->size);
-	memset(load->value, '0', DIGITS);
-	load->value[DIGITS] = ' ';
-}
-
-static void next_value(struct load *load)
-{
-	unsigned int at = load->size < DIGITS ? load->size : DIGITS;
-
-	while (at-- && ++load->value[at] > '9')
-		load->value[at] = '0';
-}
-
 static void add_proposal(struct load_socket *socket, unsigned int index)
 {
 	struct load *load = socket->load;
@@ -228,7 +211,7 @@ static void add_proposal(struct load_socket *socket, unsigned int index)
 		.cookie = flight->cookie,
 		.timeout_ms = load->timeout_ms,
 	});
-	next_value(load);
+	filler_next(load->value, load->size);
 }
 
 /* One message with up to @count of the socket's flights that are free: how many. */
@@ -453,7 +436,7 @@ int load_run(struct load *load)
 					    sizeof(most));
 		/* So that proposals leave when they are due, and not 50 us later. */
 		prctl(PR_SET_TIMERSLACK, 1);
-		first_value(load);
+		filler_first(load->value, load->size);
 		interrupted = 0;
 		sigaction(SIGINT, &action, &before);
 		error = run(load);

@@ -9,6 +9,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,6 +38,14 @@ void sandbox_node(const struct sandbox *sandbox, unsigned int id, struct sandbox
 	snprintf(node->group, sizeof(node->group), "sandbox%u", id);
 	snprintf(node->device, sizeof(node->device), "%s/sandbox%u.img", sandbox->directory, id);
 	snprintf(node->conf, sizeof(node->conf), "%s/sandbox%u.conf", sandbox->directory, id);
+}
+
+bool sandbox_has_device(const char *device)
+{
+	size_t length = strlen(marker_directory());
+
+	return !strncmp(device, marker_directory(), length) &&
+	       !fnmatch("/sandbox/sandbox[1-9].img", device + length, 0);
 }
 
 /* @path is one of those that sandbox_node() builds. */

@@ -33,6 +33,8 @@ struct sandbox_node {
 };
 
 void sandbox_node(const struct sandbox *sandbox, unsigned int id, struct sandbox_node *node);
+/* Is the journal @device, as a status names it, that of a sandbox node? */
+bool sandbox_has_device(const char *device);
 
 /* These return an exit status; the error has been printed. */
 

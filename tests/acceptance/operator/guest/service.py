@@ -121,7 +121,7 @@ def saturated(group, node):
         elif group.with_machine:
             group.load.tables.generate(node.host, int(100 * SURGE_S) * IN_FLIGHT, IN_FLIGHT, 64)
         else:
-            line = f"-t 1 bench kv --clients {IN_FLIGHT} --size 8 --seconds {SURGE_S}"
+            line = f"-t 1 bench kv --force --clients {IN_FLIGHT} --size 8 --seconds {SURGE_S}"
             stack.callback(node.host.paxosctl.spawn(line, None).communicate)
         time.sleep(2 * ELECTION_S)
         yield
