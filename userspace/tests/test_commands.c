@@ -398,7 +398,7 @@ static void test_right_lines(void)
 	asks("snapshot-installed kv 90413", "installed kv 90413 10000", 0, "from slot 90414\n");
 	asks("propose kv x --client 7 --seq 3", "propose x 7 3", 0, "slot 90413  ballot 14.2");
 	asks("propose kv x", "propose x 0 0", 0, "slot 90413");
-	asks("propose kv -f x", "propose x 0 0", 0, "use --file");
+	is_wrong("propose kv -f x", "use --file");
 	asks("lock kv a -h -- df", "", 0, "Usage: paxosctl lock");
 	asks("claim --help", "", 0, "Usage: paxosctl claim del");
 	is_wrong("--help stauts", "did you mean 'status'");

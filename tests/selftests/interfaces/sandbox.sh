@@ -25,7 +25,7 @@ serves_sudo_user() {
 	SUDO_GID=65534 sandbox_up && is $'sandbox1\nsandbox2\nsandbox3' paxosctl -b group list &&
 		refuses 0 xchacha20 paxosctl status sandbox3 &&
 		printf '%s\n' 'propose sandbox'{1,2,3}' hello' 'claim set sandbox1 mine 1' |
-		nobody paxosctl -B - &&
+		nobody paxosctl -B - && nobody paxosctl bench sandbox1 --clients 1 --seconds 0.01 &&
 		refuses 2 "run sudo paxosctl sandbox down" nobody paxosctl sandbox down &&
 		refuses 1 "Permission denied" nobody cat $box/sandbox.key
 }

@@ -349,10 +349,10 @@ static int propose_run(const struct args *args)
 				  args_has(args, "lines") || args_has(args, "null"));
 	if (!code)
 		code = check_client(args, &propose);
+	if (!code && args->force && propose.input.words)
+		code = args_fail(args, "-f means --force, which propose does not accept: use --file to read a file");
 	if (code)
 		return code;
-	if (args->force && propose.input.words)
-		warning("-f means --force, which propose ignores: use --file to read a file");
 	propose.pipeline.group = args->word[0];
 	propose.pipeline.input = &propose.input;
 	propose.pipeline.timeout_ms = settings.timeout_ms ? settings.timeout_ms :
