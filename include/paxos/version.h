@@ -7,10 +7,10 @@
 #ifndef _PAXOS_VERSION_H
 #define _PAXOS_VERSION_H
 
-#define PAXOS_VERSION "0.7.0"
+#define PAXOS_VERSION "0.8.0"
 
 /* The same version as a number, which is reported to peers and over netlink. */
 #define PAXOS_VERSION_CODE_OF(major, minor, patch)	((major) << 16 | (minor) << 8 | (patch))
-#define PAXOS_VERSION_CODE	PAXOS_VERSION_CODE_OF(0, 7, 0)
+#define PAXOS_VERSION_CODE	PAXOS_VERSION_CODE_OF(0, 8, 0)
 
 #endif

@@ -11,7 +11,7 @@ with Multi-Paxos. Acknowledged values survive crashes, power failures and
 network partitions, and the log stays available while a majority is up.}
 
 Name:           paxos
-Version:        0.7.0
+Version:        0.8.0
 Release:        1%{?dist}
 Summary:        Replicated log in the Linux kernel
 License:        GPL-2.0-only AND GPL-2.0-only WITH Linux-syscall-note AND LGPL-2.1-only
@@ -148,6 +148,7 @@ fi
 
 %files tools
 %license LICENSE LICENSE.libpaxos
+%doc userspace/packaging/debian/changelog
 %dir %{_sysconfdir}/paxos
 %{_bindir}/paxosctl
 %if "%{_sbindir}" != "%{_bindir}"
@@ -187,6 +188,9 @@ fi
 %{python3_sitelib}/paxos/
 
 %changelog
+* Tue Jan 05 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.8.0-1
+- Several defaults change: read "Version 0.7.0 or older" in older-versions.md first
+
 * Mon Jan 04 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.7.0-1
 - Read older-versions.md first. No format changes
 - Under load, hosts and their callers take turns
