@@ -279,17 +279,17 @@ static struct copies count_copies(const struct paxos_group *group, bool assume)
  * On a raw log, leader = never may only fix the leader.  Two voters, however, are what the removal
  * of a server leaves.
  */
-static bool only_fixes_leader(const struct paxos_group *group, const struct copies *copies)
+static bool only_fixes_leader(const struct paxos_group *group)
 {
-	return !group->retain.saved.serving && copies->servers < 2 &&
-	       group->published.view.voters != 2;
+	return !group->retain.saved.serving && group->published.view.voters != 2 &&
+	       count_copies(group, true).servers < 2;
 }
 
 /* A full learner would stop no commits, but only its own readers and its promotion. */
-static bool refuses_single_copy(const struct paxos_group *group, const struct copies *copies)
+static bool refuses_single_copy(const struct paxos_group *group)
 {
 	return READ_ONCE(group->retain.keep_copy) && group->published.view.voter &&
-	       !only_fixes_leader(group, copies);
+	       is_tie_breaker(group) && !only_fixes_leader(group);
 }
 
 /*
@@ -305,7 +305,7 @@ static u64 second_copy_bound(const struct paxos_group *group)
 	if (!is_tie_breaker(group))
 		return U64_MAX;
 	copies = count_copies(group, false);
-	if (refuses_single_copy(group, &copies))
+	if (refuses_single_copy(group))
 		return copies.enough;
 	/* For a low journal, see trim_for_space(). */
 	if (!copies.servers || paxos_journal_low(group->journal))
@@ -323,39 +323,32 @@ static u64 second_copy_bound(const struct paxos_group *group)
 /* Does single-copy = refuse prevent a trim that is due? */
 bool paxos_retain_keeps_copy(const struct paxos_group *group)
 {
-	struct copies copies = count_copies(group, false);
-
-	return is_tie_breaker(group) && refuses_single_copy(group, &copies) &&
-	       trim_through(group, U64_MAX) && !trim_through(group, copies.enough);
+	return refuses_single_copy(group) && trim_through(group, U64_MAX) &&
+	       !trim_through(group, second_copy_bound(group));
 }
 
 /* Do the slots that single-copy = refuse keeps take about a quarter of the space for values? */
 bool paxos_retain_copies_pile_up(const struct paxos_group *group)
 {
 	const struct paxos_view *view = &group->published.view;
-	struct copies copies;
+	u64 copied;
 
-	if (!is_tie_breaker(group) || view->delivered <= view->trim)
+	if (!refuses_single_copy(group))
 		return false;
-	copies = count_copies(group, true);
-	if (!refuses_single_copy(group, &copies) || copies.enough >= view->delivered)
-		return false;
-	return (view->delivered - max(copies.enough, view->trim)) *
-	       paxos_journal_fullness(group->journal) >= (view->delivered - view->trim) * 1000 / 4;
+	copied = max(count_copies(group, true).enough, view->trim);
+	return view->delivered > copied &&
+	       (view->delivered - copied) * paxos_journal_fullness(group->journal) >=
+	       (view->delivered - view->trim) * 1000 / 4;
 }
 
 /* How many slots has this tie-breaker trimmed although too few servers have them? */
 u64 paxos_retain_single_copy(const struct paxos_group *group)
 {
 	const struct paxos_view *view = &group->published.view;
-	struct copies copies;
 
-	if (!is_tie_breaker(group))
+	if (!is_tie_breaker(group) || only_fixes_leader(group))
 		return 0;
-	copies = count_copies(group, true);
-	if (only_fixes_leader(group, &copies))
-		return 0;
-	return view->trim - min(copies.enough, view->trim);
+	return view->trim - min(count_copies(group, true).enough, view->trim);
 }
 
 /*
