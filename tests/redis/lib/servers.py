@@ -100,7 +100,6 @@ class Servers:
         # The default, 10000 above the normal port, would be among the ephemeral ports.
         self.pipeline_port = ["pipelines", self.port + 1]
         self.module = MODULE
-        self.sample_arguments = True        # a released module does not know them
         self.process = {}
         self.booted_s = {}      # when the monotonic clock of each host began
         self.wrong_s = {}       # the errors of the hosts' wall clocks, from their next start
@@ -170,8 +169,7 @@ class Servers:
         if not self.plain:
             before, after = (SOURCE / "paxos.conf").read_text().split(SAMPLE_MODULE)
             sample, after = after.split("\n", 1)
-            sample = sample.split() if self.sample_arguments else []
-            load = ["--loadmodule", self.module, "log", *sample, *self.pipeline_port, *self.arguments]
+            load = ["--loadmodule", self.module, "log", *sample.split(), *self.pipeline_port, *self.arguments]
             files[self.conf(node, "paxos.conf")] = before + directives(load) + after
             options += ["--include", self.conf(node, "paxos.conf")]
         files[self.conf(node)] = directives(options)
