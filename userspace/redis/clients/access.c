@@ -113,9 +113,10 @@ const char *access_denial(void)
 	return denial[0] ? denial : NULL;
 }
 
-static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+/* Frees @name, which may be NULL. */
+static bool named_may_run(struct redis_ctx *ctx, struct redis_string *name,
+			  struct redis_string **argv, int argc)
 {
-	struct redis_string *name = redis.user_name(ctx);
 	struct redis_user *asks;
 	bool may;
 
@@ -127,6 +128,11 @@ static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int 
 		redis.free_user(asks);
 	redis.free_string(ctx, name);
 	return may;
+}
+
+static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	return named_may_run(ctx, redis.user_name(ctx), argv, argc);
 }
 
 /* set_user_rules() splits its text like a configuration line, so quotation marks need escapes. */
@@ -260,6 +266,12 @@ bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	return access_is_unlimited() ||
 	       (user_may_run(ctx, argv, argc) && !lacks_admin_rights(ctx, command_find(argv[0])));
+}
+
+bool access_may_continue(uint64_t id, struct redis_string **argv, int argc)
+{
+	return access_is_unlimited() ||
+	       named_may_run(call_ctx, redis.client_user(call_ctx, id), argv, argc);
 }
 
 void access_put(struct bytes *bytes, struct redis_ctx *ctx)

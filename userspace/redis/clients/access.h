@@ -16,6 +16,8 @@ void access_begin(void);
 /* True if every user may run every command. */
 bool access_is_unlimited(void);
 bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc);
+/* The same for the connection @id, which is blocked in that command. */
+bool access_may_continue(uint64_t id, struct redis_string **argv, int argc);
 /* After a denial: Redis's own error, or NULL if it gave none. */
 const char *access_denial(void);
 

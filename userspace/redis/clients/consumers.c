@@ -16,6 +16,7 @@
 #include "../server/host.h"
 #include "consumers.h"
 #include "input.h"
+#include "waiting.h"
 
 struct held {
 	struct held *next;
@@ -53,6 +54,10 @@ static void on_disconnect(struct redis_ctx *ctx, struct redis_blocked *blocked)
 
 static void propose(struct client *client, struct bytes *operation)
 {
+	if (client->waiter && waiting_refuse_if_revoked(client)) {
+		bytes_free(operation);
+		return;
+	}
 	consumers.in_flight += !client->consuming;
 	client->consuming = true;
 	/* waiting.c has its own callback. */

@@ -54,11 +54,8 @@ static enum redis_denial log_for(struct redis_ctx *ctx, uint64_t client, struct 
 	return reason;
 }
 
-const char *denial_log(struct redis_ctx *ctx, const struct command *command,
-		       struct redis_string **argv, int argc)
+static const char *error_for(enum redis_denial reason, const struct command *command)
 {
-	enum redis_denial reason = log_for(ctx, redis.client_id(ctx), argv, argc);
-
 	if (access_denial())
 		return access_denial();
 	if (reason != REDIS_DENIED_COMMAND)
@@ -66,6 +63,17 @@ const char *denial_log(struct redis_ctx *ctx, const struct command *command,
 				 reason == REDIS_DENIED_KEY ? "keys" : "channels");
 	return formatted("NOPERM this user has no permissions to run the '%s' command or to access its keys",
 			 command->name);
+}
+
+const char *denial_log(struct redis_ctx *ctx, const struct command *command,
+		       struct redis_string **argv, int argc)
+{
+	return error_for(log_for(ctx, redis.client_id(ctx), argv, argc), command);
+}
+
+const char *denial_log_blocked(uint64_t id, struct redis_string **argv, int argc)
+{
+	return error_for(log_for(call_ctx, id, argv, argc), command_find(argv[0]));
 }
 
 void denial_set_client(uint64_t id)

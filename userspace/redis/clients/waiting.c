@@ -15,7 +15,9 @@
 #include "../server/host.h"
 #include "../server/call.h"
 #include "../failover/disconnect.h"
+#include "access.h"
 #include "consumers.h"
+#include "denial.h"
 #include "queues.h"
 #include "../log/turn.h"
 #include "../server/timer.h"
@@ -34,6 +36,7 @@ enum state {
 struct waiter {
 	struct client *client;
 	struct bytes operation;
+	struct args asked;	/* the command as the client sent it */
 	enum state state;
 	bool again;		/* its attempt is not the first */
 	const char *ends;	/* with this, when no attempt is under way; "": with nothing */
@@ -191,6 +194,7 @@ void waiting_begin(struct client *client, const struct command *command,
 		return;
 	waiter = new_waiter(client, command, argv, argc);
 	bytes_put(&waiter->operation, operation->at, operation->size);
+	args_add_copies(&waiter->asked, argv, argc);
 	if (ms)
 		waiter->timer = timer_start(ms, on_timer, waiter);
 	waiter->next = *at;
@@ -219,6 +223,7 @@ void waiting_end(struct waiter *waiter)
 	if (waiter->timer)
 		timer_stop(waiter->timer);
 	bytes_free(&waiter->operation);
+	args_free(&waiter->asked);
 	free(waiter);
 }
 
@@ -267,6 +272,20 @@ bool waiting_on(struct client *client, struct redis_reply *reply)
 		finish(waiter, waiter->ends ?: "");
 	else
 		become(waiter, IDLE);
+	return true;
+}
+
+bool waiting_refuse_if_revoked(struct client *client)
+{
+	struct waiter *waiter = client->waiter;
+	const struct args *asked = &waiter->asked;
+
+	if (access_may_continue(client->id, asked->at, asked->count))
+		return false;
+	/* The next consumer of a stream gets this attempt. */
+	for (int i = 0; i < waiter->count; i++)
+		waiter->places[i].queue->changes++;
+	client_refuse(client, denial_log_blocked(client->id, asked->at, asked->count));
 	return true;
 }
 

@@ -15,6 +15,8 @@ void waiting_begin(struct client *client, const struct command *command,
 		   struct redis_string **argv, int argc, const struct bytes *operation);
 /* True: there was nothing for @client, which waits on; @reply is freed. */
 bool waiting_on(struct client *client, struct redis_reply *reply);
+/* Before each attempt.  True: the user has lost a permission, and @client now has the error. */
+bool waiting_refuse_if_revoked(struct client *client);
 /* @client has its answer. */
 void waiting_end(struct waiter *waiter);
 
