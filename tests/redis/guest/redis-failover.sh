@@ -1,11 +1,13 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # The leader's host is partitioned: its Redis clients are sent away within three election timeouts,
-# and the election disturbs no client of the other hosts.  Runs in virtual time.
+# or when their write has timed out.  The election disturbs no client of the other hosts.  Runs in
+# virtual time.
 . ./hosts.sh
 . ./redis/redis-lib.sh
 
 limit_ms=3000
+write_limit_ms=6000
 
 now_ms() { echo $((${EPOCHREALTIME/./} / 1000)); }
 
@@ -48,8 +50,8 @@ sends_clients_away() {
 	client "$victim" pipelining bash -c 'exec 3<>/dev/tcp/127.0.0.1/6379
 		echo set lost 1 >&3; sleep 0.1; echo set lost 2 >&3; cat <&3'
 	is OK rc "$other" set a 1 && in_time "another host commits a write" "$(now_ms)" &&
-		has_ended subscriber && has_ended blocked && has_ended writing && has_ended reading &&
-		has_ended pipelining
+		has_ended subscriber && has_ended blocked && has_ended reading &&
+		limit_ms=$write_limit_ms has_ended writing && limit_ms=$write_limit_ms has_ended pipelining
 }
 
 is_not_offered() {

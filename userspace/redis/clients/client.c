@@ -15,6 +15,7 @@
 #include "consumers.h"
 #include "input.h"
 #include "memory.h"
+#include "session.h"
 #include "tracking.h"
 #include "transaction.h"
 #include "waiting.h"
@@ -50,7 +51,12 @@ void client_open(void)
 static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct answer *answer = redis.blocked_data(ctx);
+	struct session *session = session_find(ctx);
 
+	if (session) {
+		session->writing = false;
+		session->closing = false;
+	}
 	input_resume(redis.client_id(ctx));
 	if (!answer)
 		return redis.answer_reply(ctx, reply_ok);
@@ -102,6 +108,7 @@ struct client *client_block(struct redis_ctx *ctx)
 				   "ERR this server cannot run other commands on a subscribed connection: use another connection");
 		return NULL;
 	}
+	session_make(ctx);
 	input_suspend(ctx);
 	client = must(calloc(1, sizeof(*client)));
 	client->id = redis.client_id(ctx);
@@ -109,6 +116,11 @@ struct client *client_block(struct redis_ctx *ctx)
 	client->resp3 = redis.ctx_flags(ctx) & REDIS_CTX_RESP3;
 	client->blocked = blocked;
 	return client;
+}
+
+static bool has_no_result(const struct answer *answer)
+{
+	return answer && (answer->kind == ANSWER_ERROR || answer->kind == ANSWER_NULL_ARRAY);
 }
 
 /* @answer NULL: OK, as most often.  Redis calls for that, and has nothing to free. */
@@ -119,6 +131,12 @@ static void wake(struct client *client, struct answer *answer)
 		if (answer)
 			free_answer(NULL, answer);
 		return;
+	}
+	if (client_is_closing(client)) {
+		if (has_no_result(answer))
+			redis.close_client(NULL, client->id);
+		else
+			disconnect_spare_stale();
 	}
 	consumers_done(client);
 	waiting_end(client->waiter);
@@ -141,8 +159,6 @@ static void give(struct client *client, struct answer answer)
 	copy->database = client ? client->database : 0;
 	copy->tracked = client && client->tracked;
 	copy->slot = run_applied();
-	if (client && client->closing && answer.kind != ANSWER_REPLY)
-		redis.close_client(NULL, client->id);
 	if (client)
 		wake(client, copy);
 	else
@@ -185,4 +201,29 @@ void client_close(struct client *client)
 	if (client->blocked)
 		redis.close_client(NULL, client->id);
 	client_refuse(client, "TRYAGAIN the outcome of this command is unknown");
+}
+
+void client_set_writing(const struct client *client, bool writing)
+{
+	struct session *session = client ? session_of(client->id) : NULL;
+
+	if (session)
+		session->writing = writing;
+}
+
+bool client_postpone_close(uint64_t id)
+{
+	struct session *session = session_of(id);
+
+	if (!session || !session->writing || input_has_ended(id))
+		return false;
+	session->closing = true;
+	return true;
+}
+
+bool client_is_closing(const struct client *client)
+{
+	const struct session *session = session_of(client->id);
+
+	return session && session->closing;
 }

@@ -16,7 +16,6 @@ struct client {
 	bool tracked;		/* see tracking_is_deferred() */
 	bool consuming;		/* consumers.c has proposed its operation */
 	bool gone;		/* its connection has ended during a blocking command */
-	bool closing;		/* see waiting_postpone_close() */
 	struct waiter *waiter;	/* of waiting.c, if its command may wait */
 	struct exec *exec;	/* of transaction.c, for EXEC or a batch */
 	/* For the module's own operations: is called instead, and nothing is freed. */
@@ -36,5 +35,11 @@ void client_answer_null_array(struct client *client);
 void client_refuse(struct client *client, const char *text);
 /* Nobody knows what became of its command: better no answer than a wrong one. */
 void client_close(struct client *client);
+
+/* Records whether @client has an operation that may take effect.  Its reply ends that. */
+void client_set_writing(const struct client *client, bool writing);
+/* True if the connection @id is writing.  It is then closed only if the write has no result. */
+bool client_postpone_close(uint64_t id);
+bool client_is_closing(const struct client *client);
 
 #endif

@@ -27,6 +27,7 @@ struct session {
 	bool tracks;		/* it has sent CLIENT TRACKING */
 	bool caches;		/* its last command was CLIENT CACHING YES */
 	bool follows_master;	/* it has subscribed to +switch-master */
+	bool writing, closing;	/* see client_postpone_close() */
 
 	/* Between MULTI and EXEC. */
 	bool open;

@@ -264,11 +264,12 @@ bool waiting_on(struct client *client, struct redis_reply *reply)
 		return false;
 	}
 	consumers_done(client);
+	client_set_writing(client, false);
 	redis.free_reply(reply);
 	waiter->again = true;
 	/* It may wait for ever, so the server must notice if it disconnects. */
 	input_resume(client->id);
-	if (waiter->ends || client->closing)
+	if (waiter->ends || client_is_closing(client))
 		finish(waiter, waiter->ends ?: "");
 	else
 		become(waiter, IDLE);
@@ -363,16 +364,6 @@ unsigned int waiting_count(void)
 bool waiting_has(uint64_t id)
 {
 	return *place_in_table(id);
-}
-
-bool waiting_postpone_close(uint64_t id)
-{
-	const struct waiter *waiter = *place_in_table(id);
-
-	if (!waiter || !waiter->client->consuming || input_has_ended(id))
-		return false;
-	waiter->client->closing = true;
-	return true;
 }
 
 /* CLIENT UNBLOCK id [TIMEOUT|ERROR]; what else CLIENT does never comes here. */

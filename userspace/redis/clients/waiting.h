@@ -27,7 +27,5 @@ void waiting_flush(void);
 unsigned int waiting_count(void);
 /* Is the client with this id in a blocking command? */
 bool waiting_has(uint64_t id);
-/* True if it has an attempt in flight.  It is then closed unless that attempt has a reply. */
-bool waiting_postpone_close(uint64_t id);
 
 #endif

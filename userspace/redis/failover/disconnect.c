@@ -2,12 +2,15 @@
 /*
  * Client libraries look for another host only when a connection fails, and not after an error
  * reply.  Connections that use only local commands, such as an administrator's, are never closed.
- * A blocking command stays connected while an attempt is in flight that may take an element.
+ *
+ * Many libraries also send an unanswered command again, and a proposal cannot be withdrawn.  So a
+ * connection stays open until its write has been applied or has timed out.
  */
 #include <string.h>
 
 #include "../clients/input.h"
 #include "../clients/waiting.h"
+#include "../log/write.h"
 #include "../migrate/export.h"
 #include "../server/connections.h"
 #include "disconnect.h"
@@ -20,7 +23,7 @@ static struct {
 
 static void disconnect(uint64_t id)
 {
-	if (!waiting_postpone_close(id))
+	if (!client_postpone_close(id))
 		input_disconnect(id);
 }
 
@@ -54,8 +57,11 @@ static void mark_stale(const struct connection *connection, void *user)
 
 void disconnect_requesters(void)
 {
-	if (outage.offered)
+	if (outage.offered) {
 		connections_visit(0, mark_stale, NULL);
+		/* They would begin their timeout only when the writes before them have ended. */
+		write_refuse_unsent("this host is down");
+	}
 	outage.offered = false;
 	outage.spared = false;
 }

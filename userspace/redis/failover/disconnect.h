@@ -10,12 +10,12 @@
 /* Closes subscribers, clients with a client-side cache, and clients in blocking commands. */
 void disconnect_listeners(void);
 /*
- * Once for each outage: closes the connections whose request is in flight, and marks all the
+ * Once for each outage: closes the connections that wait for the log, and marks all the
  * others as stale.  Later connections chose this host although it is down, so they stay open.
  */
 void disconnect_requesters(void);
 /*
- * A blocked client has received an element, and needs its connections in order to process it.
+ * A write has succeeded after all, and its client needs its connections in order to continue.
  * This lasts until the next disconnect_requesters().
  */
 void disconnect_spare_stale(void);

@@ -49,6 +49,7 @@ void write_add(struct client *client, struct bytes *operation)
 	uint32_t word = read_u32(&(struct reader){ .at = operation->at, .left = operation->size });
 	int error;
 
+	client_set_writing(client, true);
 	expiry_before_write(operation);
 	if (rules_finalized()) {
 		word |= rules_flags() | profile_attach(operation);
@@ -62,10 +63,15 @@ void write_add(struct client *client, struct bytes *operation)
 		client_refuse(client, "ERR paxos: the command is too large for the log");
 }
 
+void write_refuse_unsent(const char *why)
+{
+	outbox_refuse_unsent(&write_outbox, true, -EAGAIN, why);
+}
+
 void write_now(struct client *client, struct bytes *operation)
 {
 	if (guard_reason())
-		outbox_refuse_unsent(&write_outbox, true, -EAGAIN, guard_reason());
+		write_refuse_unsent(guard_reason());
 	write_add(client, operation);
 	write_outbox.progress_us = now_us();
 	outbox_flush(&write_outbox);
@@ -77,7 +83,7 @@ void write_flush(void)
 		return;
 	if (guard_reason()) {
 		if (guard_overdue())
-			outbox_refuse_unsent(&write_outbox, true, -EAGAIN, guard_reason());
+			write_refuse_unsent(guard_reason());
 	} else if (log_following()) {
 		/* The timeout begins now, even if the operation has been waiting. */
 		write_outbox.progress_us = now_us();
