@@ -15,6 +15,9 @@ part release recovery 100 - "Redis keeps its data through retain, salvage and re
 	redis_selftests full 1800 redis-recovery --virtual-time
 part release health 110 - "PAXOS.HEALTH, Sentinel discovery and paxosctl agree through faults." \
 	redis_selftests full 1800 redis-health --virtual-time
+part release defaults 85 - "A link failure repeats no write, no second port opens, and a lone server expires keys." \
+	redis_selftests full 1800 "redis-defaults redis-lone" --virtual-time --file /usr/sbin/nft:/bin/nft \
+	--file userspace/redis/paxos.conf:/ --file userspace/redis/build/wrongclock.so:/
 part release faults 250 - "Redis under load, with a journal that fills, a partition and kills." \
 	redis_selftests "$(sized full long)" 7200 "redis-faults teardown"
 part release powercuts 360 - "Power cuts, and a restore after the loss of all disks." redis_power_cuts

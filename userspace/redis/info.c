@@ -63,7 +63,7 @@ static void tell(struct redis_info *info, int crash)
 	vote_info(info);
 	redis.info_integer(info, "rules", rules_finalized() ? 2 : 1);
 	redis.info_integer(info, "rules_version", rules_version());
-	redis.info_integer(info, "clocks_agree", clocks_agree());
+	redis.info_integer(info, "clocks_agree", clocks_agree_with_peers());
 	info_message(info, "warning", rules_warning() ?: "");
 	redis.info_text(info, "server_series", version_series_name(version_series()).text);
 	redis.info_text(info, "group_series", version_series_name(series.group).text);

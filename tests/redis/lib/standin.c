@@ -49,6 +49,7 @@ struct answer {
 
 struct link {
 	int directory, log;
+	int running;		/* each running server locks the byte at its node id */
 	int poll, news, bell;	/* @poll watches the other two */
 	int channel;
 	bool listening;
@@ -135,6 +136,14 @@ static bool poll_add(const struct link *link, int fd)
 	return !epoll_ctl(link->poll, EPOLL_CTL_ADD, fd, &event);
 }
 
+/* With F_GETLK, true if another process has the lock. */
+static bool lock_byte(const struct link *link, int command, unsigned int node)
+{
+	struct flock lock = { .l_type = F_WRLCK, .l_start = node, .l_len = 1 };
+
+	return !fcntl(link->running, command, &lock) && lock.l_type != F_UNLCK;
+}
+
 /* PAXOS.PLANT COMMAND...: changes the data of this host alone, to test the divergence checks. */
 static int plant(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
@@ -169,6 +178,8 @@ int link_open(struct link **opened, const char *group, char problem[IPC_PROBLEM_
 		*strrchr(path, '/') = '\0';
 		link->directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	}
+	link->running = openat(link->directory, "running", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	lock_byte(link, F_SETLK, link->node);
 	if (link->directory < 0 || !poll_add(link, link->news) || !poll_add(link, link->bell)) {
 		snprintf(problem, IPC_PROBLEM_MAX, "cannot open the fake log: %m");
 		link_close(link);
@@ -184,6 +195,7 @@ void link_close(struct link *link)
 		return;
 	close(link->directory);
 	close(link->log);
+	close(link->running);
 	close(link->poll);
 	close(link->news);
 	close(link->bell);
@@ -452,8 +464,11 @@ int link_status(struct link *link, struct ipc_status *status)
 		snprintf(claim, sizeof(claim), "claim%u", host);
 		peer->node = host;
 		peer->never_lead = host == number_in(link, "tie-breaker");
-		peer->reports = peer->never_lead;
-		peer->claims = peer->reports && exists(link, claim);
+		peer->reports = true;
+		peer->claims = exists(link, claim);
+		peer->claim[0].running_known = true;
+		peer->claim[0].running = lock_byte(link, F_GETLK, host);
+		peer->unclaimed = !peer->claims && peer->claim[0].running;
 		strcpy(peer->claim[0].name, CLAIM_NAME);
 		peer->chosen = exists(link, "stalled") ? status->delivered + 1 : 0;
 		peer->health = is_cut(link, link->node) || is_cut(link, host) ?

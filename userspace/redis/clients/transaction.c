@@ -193,6 +193,12 @@ void transaction_free(struct exec *exec)
 	free(exec);
 }
 
+void transaction_expire(struct client *client)
+{
+	if (client->exec)
+		queued_expire(&client->exec->queued, clock_steady_ms());
+}
+
 /* Proposes the client's transaction, unless a watched key is known to have changed. */
 static void attempt(struct client *client)
 {
@@ -209,7 +215,7 @@ static void attempt(struct client *client)
 	bytes_put(&operation, exec->queued.logged.at, exec->queued.logged.size);
 	if (!exec->watches)
 		bytes_free(&exec->queued.logged);
-	queued_expire(&exec->queued, clock_steady_ms());
+	transaction_expire(client);
 	consumers_submit(client, &operation, exec->queued.consumes);
 	turn_has_work();
 }

@@ -26,6 +26,8 @@ void transaction_watch(struct client *client, struct redis_string **argv, int ar
 int transaction_batch(struct redis_ctx *ctx, struct queued *queued);
 /* The barrier of a read-only transaction has passed.  0 if it has run, or an expiry's ticket. */
 uint64_t transaction_read(struct client *client, int64_t began_ms);
+/* Queues the expiry of the overdue keys that @client reads, if it has a transaction. */
+void transaction_expire(struct client *client);
 /* @exec may be NULL. */
 void transaction_free(struct exec *exec);
 

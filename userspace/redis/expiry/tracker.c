@@ -14,8 +14,10 @@
 
 #include "../clients/changes.h"
 #include "../commands/deadline.h"
+#include "../log/read.h"
 #include "../log/run.h"
 #include "../server/call.h"
+#include "../server/clock.h"
 #include "../server/timer.h"
 #include "clocks.h"
 #include "expiry.h"
@@ -53,6 +55,8 @@ static struct {
 	struct bytes name;	/* a buffer for name_of() */
 	bool only_extend;
 	uint64_t correction;	/* its timer */
+	int64_t first_late;	/* the lowest stored time of a late countdown, or 0 */
+	bool started;		/* the first correction has ended, or has proved impossible */
 } tracker;
 
 int tracker_databases(void)
@@ -187,17 +191,32 @@ void tracker_correct(void)
 			return;
 		}
 	}
+	if (!tracker.started && !clocks_undecided()) {
+		tracker.started = true;
+		read_all();
+	}
+}
+
+bool tracker_in_doubt(void)
+{
+	return !tracker.started && tracker.first_late &&
+	       tracker.first_late - DEADLINE_SHIFT <= clock_wall_ms();
 }
 
 static void start(int database, const struct redis_string *key, const struct redis_string *field,
 		  int64_t stored, struct end end)
 {
-	bool late = !clocks_agree() || end.at > clocks_end(stored);
+	enum trust trust = end.confirmed ? TRUST_CONFIRMED : TRUST_NONE;
 	size_t size;
 	const void *name = name_of(key, field, &size);
 
-	countdown_set(set_for(database, field), name, size, end.at,
-		      !end.confirmed ? TRUST_NONE : late ? TRUST_LATE : TRUST_CONFIRMED);
+	if (end.confirmed && clocks_agree()) {
+		end.at = MIN(end.at, clocks_end(stored));
+	} else if (end.confirmed) {
+		trust = TRUST_LATE;
+		tracker.first_late = MIN(tracker.first_late ?: stored, stored);
+	}
+	countdown_set(set_for(database, field), name, size, end.at, trust);
 	expiry_expect(end.at);
 }
 

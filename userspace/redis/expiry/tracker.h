@@ -27,6 +27,11 @@ void tracker_set_fields(int database, const struct hash_fields *fields, bool onl
 void tracker_only_extend(bool on);
 /* Shortens the countdowns that began late, in the background, while the clocks agree. */
 void tracker_correct(void);
+/*
+ * True while requests must wait, because the server has just started with a key that has expired
+ * if its clock is right.  This ends with the first correction.
+ */
+bool tracker_in_doubt(void);
 /* @database is -1 for all. */
 void tracker_flushed(int database, bool async);
 void tracker_swapped(int first, int second);

@@ -30,7 +30,7 @@ enum operation {
 	OPERATION_RULES_3 = 1 << 10,
 	OPERATION_RULES_4 = 1 << 11,
 	OPERATION_RULES_5 = 1 << 13,
-	/* Since rules 5: a peer's clock confirms the entry's timestamp: see expiry/clocks.c. */
+	/* Since rules 5: the entry's timestamp is confirmed: see expiry/clocks.c. */
 	OPERATION_CONFIRMED = 1 << 14,
 	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4 |
 			  OPERATION_RULES_5 | OPERATION_CONFIRMED,

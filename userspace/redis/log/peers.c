@@ -52,6 +52,22 @@ bool peers_include(const struct ipc_status *status, long long node)
 	return false;
 }
 
+static bool may_run_server(const struct ipc_peer *peer)
+{
+	for (unsigned int i = 0; i < peer->claims + peer->unclaimed; i++)
+		if (!strcmp(peer->claim[i].name, LOG_CLAIM_NAME))
+			return ipc_claim_running(&peer->claim[i]);
+	return !peer->reports;
+}
+
+bool peers_may_serve(const struct ipc_status *status)
+{
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (peer_is_up(&status->peer[i]) && may_run_server(&status->peer[i]))
+			return true;
+	return false;
+}
+
 bool peers_is_tie_breaker(const struct ipc_peer *peer)
 {
 	for (unsigned int i = 0; i < peer->claims + peer->unclaimed; i++)

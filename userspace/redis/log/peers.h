@@ -15,6 +15,8 @@ void peers_listen(uint32_t magic, peers_handler *handler);
 /* Sends to every other member if @node is 0. */
 void peers_send(uint16_t node, const void *message, size_t size);
 bool peers_include(const struct ipc_status *status, long long node);
+/* False if every other node is unreachable, or reports that it runs no Redis server. */
+bool peers_may_serve(const struct ipc_status *status);
 /* A member that never leads, and whose node knows of no Redis server. */
 bool peers_is_tie_breaker(const struct ipc_peer *peer);
 

@@ -16,6 +16,7 @@
 #include "../clients/command.h"
 #include "../clients/transaction.h"
 #include "../expiry/expiry.h"
+#include "../expiry/tracker.h"
 #include "../server/clock.h"
 #include "../server/timer.h"
 #include "log.h"
@@ -186,7 +187,7 @@ static void read_later(struct redis_ctx *ctx, void *user)
 void read_all(void)
 {
 	/* The data may be half of a snapshot; or half of what a script does. */
-	if (away())
+	if (away() || tracker_in_doubt())
 		return;
 	if (call_under_way()) {
 		timer_start(0, read_later, NULL);

@@ -2,10 +2,13 @@
 /* Queues operations in the library's outbox, and reports their failures to the clients. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "../../lib/log/outbox.h"
+#include "../clients/transaction.h"
 #include "../expiry/clocks.h"
 #include "../expiry/expiry.h"
+#include "../expiry/tracker.h"
 #include "../failover/report.h"
 #include "../server/host.h"
 #include "../snapshot/away.h"
@@ -15,6 +18,18 @@
 #include "profile.h"
 #include "rules.h"
 #include "write.h"
+
+/* A client's operation that waits until it is known which keys have to expire before it. */
+struct early {
+	struct early *next;
+	struct client *client;
+	struct bytes operation;
+	uint64_t deadline_us;
+};
+
+static struct {
+	struct early *first, **end;
+} early_writes = { .end = &early_writes.first };
 
 static void fail(void *context, void *client, int error, const char *why)
 {
@@ -44,12 +59,11 @@ const char *write_open(void)
 	return NULL;
 }
 
-void write_add(struct client *client, struct bytes *operation)
+static void enqueue(struct client *client, struct bytes *operation)
 {
 	uint32_t word = read_u32(&(struct reader){ .at = operation->at, .left = operation->size });
 	int error;
 
-	client_set_writing(client, true);
 	expiry_before_write(operation);
 	if (rules_finalized()) {
 		word |= rules_flags() | profile_attach(operation);
@@ -63,8 +77,44 @@ void write_add(struct client *client, struct bytes *operation)
 		client_refuse(client, "ERR paxos: the command is too large for the log");
 }
 
+void write_add(struct client *client, struct bytes *operation)
+{
+	struct early *early;
+
+	client_set_writing(client, true);
+	if (!client || !client->blocked || !tracker_in_doubt()) {
+		enqueue(client, operation);
+		return;
+	}
+	early = must(malloc(sizeof(*early)));
+	*early = (struct early){ NULL, client, *operation, now_us() + write_outbox.timeout_us };
+	*operation = (struct bytes){ 0 };
+	*early_writes.end = early;
+	early_writes.end = &early->next;
+}
+
+/* Queues the first early write, or refuses it if @why is not NULL. */
+static void release_early(const char *why)
+{
+	struct early *early = early_writes.first;
+
+	early_writes.first = early->next;
+	if (!early->next)
+		early_writes.end = &early_writes.first;
+	if (why) {
+		fail(NULL, early->client, -EAGAIN, why);
+	} else {
+		transaction_expire(early->client);
+		enqueue(early->client, &early->operation);
+	}
+	bytes_free(&early->operation);
+	free(early);
+}
+
 void write_refuse_unsent(const char *why)
 {
+	while (early_writes.first)
+		release_early(why);
 	outbox_refuse_unsent(&write_outbox, true, -EAGAIN, why);
 }
 
@@ -72,13 +122,18 @@ void write_now(struct client *client, struct bytes *operation)
 {
 	if (guard_reason())
 		write_refuse_unsent(guard_reason());
-	write_add(client, operation);
+	client_set_writing(client, true);
+	enqueue(client, operation);
 	write_outbox.progress_us = now_us();
 	outbox_flush(&write_outbox);
 }
 
 void write_flush(void)
 {
+	while (early_writes.first && !tracker_in_doubt())
+		release_early(NULL);
+	while (early_writes.first && now_us() >= early_writes.first->deadline_us)
+		release_early(away_reason() ?: "no quorum since this server started");
 	if (!write_outbox.first)
 		return;
 	if (guard_reason()) {
