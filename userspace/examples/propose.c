@@ -48,7 +48,7 @@ int main(int argc, char **argv)
 	family = genl_ctrl_resolve(socket, PAXOS_GENL_NAME);	/* loads the module */
 	if (family < 0)
 		errx(1, "paxos.ko is not loaded");
-	nl_socket_disable_seq_check(socket);	/* the answer comes after the acknowledgment */
+	nl_socket_disable_auto_ack(socket);	/* the only answer is a result or a refusal */
 	nl_socket_modify_cb(socket, NL_CB_VALID, NL_CB_CUSTOM, take_answer, &outcome);
 	genlmsg_put(message, NL_AUTO_PORT, NL_AUTO_SEQ, family, 0, 0, PAXOS_CMD_PROPOSE,
 		    PAXOS_GENL_VERSION);

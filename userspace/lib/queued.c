@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /*
- * Commands that the kernel queues: it acknowledges the request, and answers with
+ * Commands that the kernel queues: it refuses the request at once, or answers with
  * the same sequence number when there is an outcome.  The answer may come in the
- * middle of another exchange, or before the acknowledgment.
+ * middle of another exchange.  No acknowledgment is requested, because it would
+ * only follow the answer.
  */
 #include <errno.h>
 #include <string.h>
@@ -12,24 +13,32 @@
 
 #define ASK_AGAIN_MS 500	/* for an answer that the receive buffer refused */
 
-static int take_result(void *context, struct nlattr **attr)
-{
-	struct ipc *ipc = context;
-
-	if (attr[PAXOS_A_RESULT]) {
-		ipc_decode_result(attr[PAXOS_A_RESULT], &ipc->queued.result);
-		ipc->queued.answered = true;
-	}
-	return 0;
-}
-
 void ipc_take_queued(struct ipc *ipc, const struct nlmsghdr *header)
 {
 	struct nlattr *attr[PAXOS_A_MAX + 1];
 
-	if (ipc->queued.sequence && header->nlmsg_seq == ipc->queued.sequence &&
-	    header->nlmsg_type == ipc->family && ipc_attributes(header, attr))
-		take_result(ipc, attr);
+	if (!ipc->queued.sequence || header->nlmsg_seq != ipc->queued.sequence)
+		return;
+	if (header->nlmsg_type == NLMSG_ERROR) {
+		ipc->queued.refusal = ipc_take_error(ipc, header);
+	} else if (header->nlmsg_type == ipc->family && ipc_attributes(header, attr) &&
+		   attr[PAXOS_A_RESULT]) {
+		ipc_decode_result(attr[PAXOS_A_RESULT], &ipc->queued.result);
+		ipc->queued.answered = true;
+	}
+}
+
+/* Reads one datagram.  Returns 0, or the error of ipc_receive(). */
+static int take_datagram(struct ipc *ipc, int timeout_ms)
+{
+	struct nlmsghdr *header = (struct nlmsghdr *)ipc->buffer;
+	int left = ipc_receive(ipc, ipc->fd, timeout_ms);
+
+	if (left < 0)
+		return left;
+	for (; nlmsg_ok(header, left); header = nlmsg_next(header, &left))
+		ipc_take_queued(ipc, header);
+	return 0;
 }
 
 int ipc_send_queued(struct ipc *ipc, struct nl_msg *message)
@@ -37,10 +46,11 @@ int ipc_send_queued(struct ipc *ipc, struct nl_msg *message)
 	int error;
 
 	memset(&ipc->queued, 0, sizeof(ipc->queued));
-	ipc->queued.sequence = nlmsg_hdr(message)->nlmsg_seq;
-	error = ipc_call(ipc, message, 0, take_result, ipc, IPC_FAMILY_TIMEOUT_MS);
-	/* Without an acknowledgment it may be under way all the same. */
-	return error == -ETIMEDOUT ? 0 : error;
+	error = ipc_send(ipc, message, &ipc->queued.sequence);
+	/* A refusal is in the socket by now.  If it was lost, ipc_await() times out. */
+	while ((!error || error == -ENOBUFS) && !ipc->queued.answered && !ipc->queued.refusal)
+		error = take_datagram(ipc, 0);
+	return ipc->queued.refusal ?: error == -ETIMEDOUT ? 0 : error;
 }
 
 int ipc_await(struct ipc *ipc, struct ipc_result *result, int timeout_ms)
@@ -48,20 +58,17 @@ int ipc_await(struct ipc *ipc, struct ipc_result *result, int timeout_ms)
 	uint64_t now = now_us(), end_us = now + timeout_ms * 1000ull;
 
 	while (!ipc->queued.answered) {
-		struct nlmsghdr *header = (struct nlmsghdr *)ipc->buffer;
-		int wait_ms, left;
+		int wait_ms, error;
 
 		now = now_us();
 		if (now >= end_us)
 			return -ETIMEDOUT;
 		wait_ms = (end_us - now + 999) / 1000;
-		left = ipc_receive(ipc, ipc->fd, wait_ms < ASK_AGAIN_MS ? wait_ms : ASK_AGAIN_MS);
-		if (left == -ETIMEDOUT || left == -ENOBUFS)
-			left = ipc_results_again(ipc);
-		if (left < 0)
-			return left;
-		for (; nlmsg_ok(header, left); header = nlmsg_next(header, &left))
-			ipc_take_queued(ipc, header);
+		error = take_datagram(ipc, wait_ms < ASK_AGAIN_MS ? wait_ms : ASK_AGAIN_MS);
+		if (error == -ETIMEDOUT || error == -ENOBUFS)
+			error = ipc_results_again(ipc);
+		if (error)
+			return error;
 	}
 	*result = ipc->queued.result;
 	return 0;

@@ -29,6 +29,7 @@ struct ipc {
 	struct {
 		uint32_t sequence;	/* of the request; 0: none was made */
 		bool answered;
+		int refusal;		/* 0 or -errno */
 		struct ipc_result result;
 	} queued;
 	char message[PAXOS_MESSAGE_TEXT_MAX + 1];	/* of the last error */

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Commands that the kernel queues, against a kernel that is a thread at the other
- * end of a socket pair: it answers before it acknowledges, in the middle of another
- * exchange, when it is asked again, or never.
+ * Commands that the kernel queues, against a fake kernel at the other end of a socket
+ * pair: it answers at once, in the middle of another exchange, when it is asked again,
+ * or never.
  */
 #include <errno.h>
 #include <linux/genetlink.h>
-#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -20,8 +19,7 @@
 #define FAMILY 42
 
 enum when {
-	AFTER_ACK,
-	BEFORE_ACK,
+	AT_ONCE,
 	WITHIN_STATUS,
 	ON_REQUEST,
 	NEVER,
@@ -45,6 +43,7 @@ struct fake {
 	bool address;
 	bool force;
 	bool all;
+	bool wants_ack;
 };
 
 static void fake_send(struct fake *fake, struct nl_msg *message)
@@ -170,27 +169,25 @@ static void fake_request(struct fake *fake, struct nlmsghdr *request)
 		return;
 	}
 	fake_take(fake, request, genl->cmd);
-	if (fake->when == BEFORE_ACK)
+	fake->wants_ack = request->nlmsg_flags & NLM_F_ACK;
+	if (fake->refuse)
+		fake_acknowledge(fake, request, -fake->refuse);
+	else if (fake->when == AT_ONCE)
 		fake_answer(fake);
-	fake_acknowledge(fake, request, -fake->refuse);
-	if (!fake->refuse && fake->when == AFTER_ACK)
-		fake_answer(fake);
-}
-
-static void *fake_run(void *context)
-{
-	struct fake *fake = context;
-	char *buffer = malloc(1 << 16);
-
-	while (recv(fake->fd, buffer, 1 << 16, 0) > 0)
-		fake_request(fake, (struct nlmsghdr *)buffer);
-	free(buffer);
-	return NULL;
 }
 
 /* A connection to @fake, until close_fake(). */
 static struct ipc ipc;
-static pthread_t thread;
+static struct fake *connected;
+
+/* Like the kernel, the fake handles a request before this returns. */
+ssize_t sendto(int fd, const void *request, size_t size, int flags, const struct sockaddr *to,
+	       socklen_t to_size)
+{
+	(void)fd, (void)flags, (void)to, (void)to_size;
+	fake_request(connected, (struct nlmsghdr *)request);
+	return size;
+}
 
 static void open_fake(struct fake *fake)
 {
@@ -200,13 +197,12 @@ static void open_fake(struct fake *fake)
 		exit(1);
 	ipc = (struct ipc) { .family = FAMILY, .buffer = malloc(IPC_BUFFER_BYTES), .fd = end[0] };
 	fake->fd = end[1];
-	pthread_create(&thread, NULL, fake_run, fake);
+	connected = fake;
 }
 
 static void close_fake(struct fake *fake)
 {
 	close(ipc.fd);
-	pthread_join(thread, NULL);
 	close(fake->fd);
 	free(ipc.buffer);
 }
@@ -236,8 +232,7 @@ static void test_answers(void)
 		enum when when;
 		const char *name;
 	} good[] = {
-		{ AFTER_ACK, "an answer after the acknowledgment is taken" },
-		{ BEFORE_ACK, "one before it too" },
+		{ AT_ONCE, "an answer is taken, and no acknowledgment is requested" },
 		{ WITHIN_STATUS, "and one in the middle of another exchange" },
 		{ ON_REQUEST, "one that was kept is asked for" },
 	};
@@ -247,7 +242,7 @@ static void test_answers(void)
 		struct fake fake = { .when = good[i].when };
 
 		tap_ok(!barrier(&fake, &result, 10000) && !result.error && result.slot == 90413 &&
-		       fake.timeout_ms == 1234, good[i].name);
+		       fake.timeout_ms == 1234 && !fake.wants_ack, good[i].name);
 	}
 }
 
