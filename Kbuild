@@ -41,7 +41,7 @@ paxos-y += $(addprefix kmod/disk/, \
 	stream.o super.o tables.o updates.o)
 paxos-y += $(addprefix kmod/netlink/, \
 	announce.o args.o budget.o channel.o command.o events.o family.o group.o key.o learn.o \
-	paged.o policy.o propose.o report.o requester.o rights.o stats.o status.o)
+	paged.o policy.o propose.o report.o requester.o results.o rights.o stats.o status.o)
 paxos-y += $(addprefix kmod/core/, \
 	channel_access.o reason.o replica.o restore.o settle.o view.o)
 paxos-y += $(addprefix kmod/core/format/, \

@@ -486,7 +486,7 @@ static void end_work(struct work_struct *work)
 
 	if (group->end.net) {
 		paxos_events_gone(group, group->end.net);
-		paxos_requester_send(group->end.requester, group->end.reply);
+		paxos_requester_reply(group->end.requester, group->end.reply, group->end.ack);
 		paxos_requester_put(group->end.requester);
 		put_net(group->end.net);
 	}
@@ -526,14 +526,16 @@ struct paxos_group *paxos_group_detach(struct net *net, const char *name, const 
  * @net: its network namespace
  * @requester: receives @answer once the device is free; the caller's reference is consumed
  * @answer: the reply; consumed
+ * @ack: its acknowledgment, or NULL; consumed
  */
 void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_requester *requester,
-		     struct sk_buff *answer)
+		     struct sk_buff *answer, struct sk_buff *ack)
 {
 	/* Keep the namespace until the reply has been sent. */
 	group->end.net = get_net(net);
 	group->end.requester = requester;
 	group->end.reply = answer;
+	group->end.ack = ack;
 	queue_work(paxos_groups_workqueue, &group->end_work);
 }
 

@@ -177,7 +177,7 @@ struct paxos_group {
 	struct {
 		struct net *net;	/* holds a reference; NULL: no reply is due */
 		struct paxos_requester *requester;
-		struct sk_buff *reply;
+		struct sk_buff *reply, *ack;
 	} end;
 };
 
@@ -258,7 +258,7 @@ int paxos_group_create(struct net *net, struct paxos_group_request *request,
 struct paxos_group *paxos_group_detach(struct net *net, const char *name, const struct nlattr *attr,
 				       struct netlink_ext_ack *extack);
 void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_requester *requester,
-		     struct sk_buff *answer);
+		     struct sk_buff *answer, struct sk_buff *ack);
 bool paxos_group_may_be_peer(struct paxos_group *group, u16 node);
 void paxos_group_end_all(struct net *net);
 

@@ -100,6 +100,8 @@ class Spec:
         check_names(name, "multicast group", [command.get("mcgrp")], self.groups)
         if ("event" in command) == ("do" in command or "dump" in command):
             raise SpecError(f"{name}: expected either event, or do and/or dump")
+        if "event" in command and name in self.sets:
+            raise SpecError(f"{name}: ynl needs distinct names for events and attribute sets")
         messages = [command.get("event")]
         for kind, keys in ("do", "request reply"), ("dump", "request reply pre post"):
             mode = command.get(kind, {})

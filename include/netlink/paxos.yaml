@@ -25,15 +25,21 @@ doc: |
   refused if it has an attribute that the command does not accept, an attribute
   of the wrong length, or a nest without NLA_F_NESTED.
 
-  Replies. A request with NLM_F_ACK is acknowledged by an NLMSG_ERROR with error
-  0. A reply has the command and the sequence number of its request. Immediate
-  commands reply before the acknowledgment. Queued commands reply after
-  it: PROPOSE, BARRIER, LEADER_TRANSFER, MEMBER_CHANGE, TRIM,
-  SNAPSHOT_INSTALLED, CLAIM_SET, CLAIM_DEL, FINALIZE and GROUP_DEL. Closing a
-  socket abandons its queued requests, but their values may still be chosen. A
-  dump (NLM_F_DUMP) is a series of messages that ends with NLMSG_DONE. A receive
-  buffer of 64 KiB is large enough for any datagram of a dump. Later versions
-  may add attributes and enum values, so clients must skip unknown ones.
+  Replies. A reply has the command and the sequence number of its request. A
+  request with NLM_F_ACK is acknowledged after its reply, by an NLMSG_ERROR with
+  error 0 in a datagram of its own. A dump (NLM_F_DUMP) is a series of messages
+  that ends with NLMSG_DONE. A receive buffer of 64 KiB is large enough for any
+  datagram. Later versions may add attributes and enum values, so clients must
+  skip unknown ones.
+
+  Queued commands. PROPOSE, BARRIER, LEADER_TRANSFER, MEMBER_CHANGE, TRIM,
+  SNAPSHOT_INSTALLED, CLAIM_SET, CLAIM_DEL, FINALIZE and GROUP_DEL reply when
+  they have finished, so a later request on the socket may be answered first.
+  Their acknowledgment only ends the exchange: it has error 0 even if a RESULT
+  reports a failure. An NLMSG_ERROR with an error means that nothing was
+  queued, and is in the socket when the call that sent the request returns.
+  Closing a socket abandons its queued requests, but their values may still be
+  chosen.
 
   Permissions. Commands and dumps need CAP_NET_ADMIN in the user namespace that
   owns the network namespace, with these exceptions. If a group was created with
@@ -898,7 +904,7 @@ attribute-sets:
       -
         name: event
         type: nest
-        nested-attributes: event
+        nested-attributes: event-info
       -
         name: stats
         type: nest
@@ -1130,7 +1136,7 @@ attribute-sets:
       -
         name: message
         type: string
-        doc: The cause of the error and how to fix it; only with some errors
+        doc: The cause of the error and how to fix it; with every error
       -
         name: sequence
         type: u64
@@ -1984,7 +1990,7 @@ attribute-sets:
           as far as it has reported, without the report's time in transit;
           absent with an older module
   -
-    name: event
+    name: event-info
     name-prefix: paxos-event-a-
     enum-name: paxos-event-attr
     doc: >-
@@ -2295,10 +2301,10 @@ operations:
     -
       name: group-del
       doc: |
-        Stop and remove GROUP. Acknowledged at once. The group's pending
-        requests complete with ESHUTDOWN, and the reply (GROUP) is sent once the
-        device has been released. A leader first hands over, which delays the
-        reply by at most two seconds.
+        Stop and remove GROUP. Queued. The group's pending requests complete
+        with ESHUTDOWN, and the reply (GROUP) is sent once the device has been
+        released. A leader first hands over, which delays the reply by at most
+        two seconds.
         EBUSY: kernel code has pinned the group; the error message names that
         code.
       attribute-set: paxos
@@ -2388,11 +2394,12 @@ operations:
     -
       name: propose
       doc: |
-        Propose the value of each PROPOSAL (repeated) in GROUP. Acknowledged
-        once all proposals are queued; on an error, none is queued. Each
-        proposal gets exactly one RESULT, in a later PROPOSE message with the
-        request's sequence number: GROUP, RESULT (repeated). Results that do not
-        fit in the receive buffer are kept, and PAXOS_CMD_RESULTS resends them.
+        Propose the value of each PROPOSAL (repeated) in GROUP. Queued; on an
+        error, no proposal is.
+        Reply: GROUP, and exactly one RESULT for each proposal. With NLM_F_ACK,
+        one message has all results in the order of the proposals, and is sent
+        when the last is known. Without it, results are sent as they become
+        known, in any order and in any number of messages.
         EBUSY: STREAM is new, and the socket has requests without a result.
         ENOBUFS: the socket would exceed PAXOS_INFLIGHT_MAX, or the group's
         queue is full.
@@ -2413,9 +2420,10 @@ operations:
     -
       name: results
       doc: |
-        Send the results that were kept because this socket's receive buffer was
-        full. Read the socket until it is empty first: results that still do
-        not fit are kept again.
+        Send the replies and acknowledgments of queued commands that were kept
+        because this socket's receive buffer was full or memory was short. The
+        socket reports that with ENOBUFS. Read it until it is empty first:
+        messages that still do not fit are kept again.
       attribute-set: paxos
       # No permission is needed, because the original requests were checked.
       do:

@@ -77,8 +77,6 @@ static void put_failure(const struct paxos_request *request, struct paxos_join_a
 	if (!request->error)
 		return;
 	paxos_outcome_text(request, answer->error);
-	if (!answer->error[0])
-		snprintf(answer->error, sizeof(answer->error), "error %d", -request->error);
 	answer->failed = cpu_to_le16(request->change.node);
 	if (request->why == PAXOS_WHY_TOO_MANY || request->why == PAXOS_WHY_OLDER ||
 	    request->error == -EAFNOSUPPORT)

@@ -334,6 +334,9 @@ static void why_text(const struct paxos_request *request, char *text)
 		set_text(text, "already chosen; the client's newest sequence is %llu",
 			 request->slot);
 		break;
+	default:
+		set_text(text, "refused for reason %u; see paxosctl status", request->why);
+		break;
 	}
 }
 
@@ -410,11 +413,30 @@ static void error_text(const struct paxos_request *request, char *text)
 	}
 }
 
+/* The same for a proposal.  Its caller needs to know above all whether it can still be chosen. */
+static void proposal_text(const struct paxos_request *request, char *text)
+{
+	const char *cause = "the proposal failed";
+
+	switch (-request->error) {
+	case ENOSPC:
+		error_text(request, text);
+		return;
+	case ETIMEDOUT:
+		cause = "timed out";
+		break;
+	case ESHUTDOWN:
+		cause = "the group was stopped on this node";
+		break;
+	case EIO:
+		cause = "this node is suspended";
+		break;
+	}
+	set_text(text, "%s: the value may still be chosen", cause);
+}
+
 void paxos_outcome_text(const struct paxos_request *request, char *text)
 {
-	*text = 0;
-	if (!request->error)
-		return;
 	if (request->kind == PAXOS_KIND_CLAIM_DEL && request->error == -ENOENT)
 		set_text(text, "no such claim: %s", request->claim);
 	else if (request->why >= DELAY_UNKNOWN)
@@ -423,6 +445,8 @@ void paxos_outcome_text(const struct paxos_request *request, char *text)
 		finalize_text(request, text);
 	else if (request->why)
 		why_text(request, text);
-	else if (request->kind != PAXOS_KIND_PROPOSE)
+	else if (request->kind == PAXOS_KIND_PROPOSE)
+		proposal_text(request, text);
+	else
 		error_text(request, text);
 }

@@ -13,9 +13,8 @@ void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *reque
 void paxos_outcome_answers(struct paxos_group *group, const struct paxos_answer *answer, u32 count);
 
 /*
- * Describe the error of the finished @request, with advice, in @text: at most
- * PAXOS_MESSAGE_TEXT_MAX bytes and a NUL.  The text is empty if there is no error, or if the error
- * code needs no explanation.
+ * Describe the error of the failed @request, with advice, in @text: 1 to PAXOS_MESSAGE_TEXT_MAX
+ * bytes and a NUL.
  */
 void paxos_outcome_text(const struct paxos_request *request, char *text);
 

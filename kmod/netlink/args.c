@@ -38,18 +38,6 @@ void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 		netlink_ack(skb, (struct nlmsghdr *)request, err, err ? extack : NULL);
 }
 
-/*
- * Acknowledge a request before its doit returns, so that a reply from another thread cannot
- * overtake the acknowledgment.  The doit must not fail afterwards, and must return this function's
- * result.
- */
-int paxos_nl_acknowledge(struct sk_buff *skb, struct genl_info *info)
-{
-	paxos_nl_end(skb, info->nlhdr, 0, NULL);
-	/* netlink_rcv_skb() sends no acknowledgment for -EINTR. */
-	return -EINTR;
-}
-
 /* Erase a key from the request, whose buffer outlives the handler.  @attr may be NULL. */
 void paxos_nl_wipe_key(struct nlattr *attr)
 {

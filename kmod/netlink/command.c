@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Netlink commands that wait for consensus, peers or the disk.  Each handler parses its attributes
- * into a request, queues it for the engine and acknowledges it.  The result is sent later, by
- * requester.c.
+ * into a request, and queues it for the engine.  requester.c sends the result and the
+ * acknowledgment later.
  */
 #include <linux/slab.h>
 #include <net/netlink.h>

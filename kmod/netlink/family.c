@@ -8,8 +8,7 @@
  * netlink holds a global rwsem (cb_lock) for reading across each doit and across the first part of
  * each dump.  A handler must therefore not wait for a disk, a peer or a thread, nor for a lock that
  * is held during such a wait: once a writer queued for cb_lock, one slow disk would stall every
- * family on the host.  Commands that have to wait send their reply later, and GROUP_ADD defers its
- * acknowledgment too.
+ * family on the host.  Commands that have to wait send their reply and their acknowledgment later.
  *
  * The policies list the attributes of each command.  The handlers check the limits that a user can
  * exceed, because a policy failure cannot explain itself.  The handler of an operation without

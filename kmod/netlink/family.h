@@ -21,7 +21,6 @@ extern struct genl_family paxos_family;
 /* args.c */
 void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 		  struct netlink_ext_ack *extack);
-int paxos_nl_acknowledge(struct sk_buff *skb, struct genl_info *info);
 struct sk_buff *paxos_nl_reply_new(struct genl_info *info, u8 cmd, const char *name, void **hdr);
 void paxos_nl_wipe_key(struct nlattr *attr);
 int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack);

@@ -3,9 +3,9 @@
  * Netlink commands that create, configure and delete groups, and that set their peers' addresses.
  * Each sends a reply message.
  *
- * Two replies are deferred to the paxos_groups workqueue.  GROUP_ADD sends its reply and its
- * acknowledgment once the superblocks have been read and the node id is known.  GROUP_DEL is
- * acknowledged at once, and replies from the group's teardown once the device is released.
+ * Two replies and their acknowledgments are deferred to the paxos_groups workqueue.  GROUP_ADD
+ * sends them once the superblocks have been read and the node id is known, and GROUP_DEL once the
+ * group's teardown has released the device.
  */
 #include <linux/cred.h>
 #include <linux/slab.h>
@@ -16,6 +16,7 @@
 #include "../group.h"
 #include "family.h"
 #include "requester.h"
+#include "results.h"
 
 /* A GROUP_ADD request that is waiting for its reply. */
 struct group_add {
@@ -290,9 +291,9 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 	const struct nlattr *attr = info->attrs[PAXOS_A_GROUP];
 	char name[PAXOS_NAME_MAX + 1];
 	struct net *net = genl_info_net(info);
+	struct sk_buff *reply, *ack = NULL;
 	struct paxos_requester *requester;
 	struct paxos_group *group;
-	struct sk_buff *reply;
 	void *hdr;
 	int err;
 
@@ -308,17 +309,23 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 	if (!reply)
 		goto put_requester;
 	genlmsg_end(reply, hdr);
+	if (info->nlhdr->nlmsg_flags & NLM_F_ACK) {
+		ack = paxos_ack_message(info->nlhdr, info->snd_portid, GFP_KERNEL);
+		if (!ack)
+			goto free_reply;
+	}
 	group = paxos_group_detach(net, name, attr, info->extack);
 	err = PTR_ERR_OR_ZERO(group);
 	if (!group)
 		err = paxos_nl_no_group(net, name, attr, info->extack);
 	if (err)
 		goto free_reply;
-	err = paxos_nl_acknowledge(skb, info);
-	paxos_group_end(group, net, requester, reply);
-	return err;
+	paxos_group_end(group, net, requester, reply, ack);
+	/* -EINTR suppresses netlink's own acknowledgment. */
+	return -EINTR;
 
 free_reply:
+	nlmsg_free(ack);
 	nlmsg_free(reply);
 put_requester:
 	paxos_requester_put(requester);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The PROPOSE handler.  It queues all proposals of a request or none, and then acknowledges the
- * request.  Each proposal's result is sent later, by requester.c.
+ * The PROPOSE handler.  It queues all proposals of a request or none.  requester.c sends each
+ * proposal's result and the acknowledgment later.
  */
 #include <linux/slab.h>
 #include <net/netlink.h>

@@ -3,12 +3,17 @@
  * Deferred replies to proposals and queued commands.  Each request gets exactly one result, which
  * carries the request's netlink sequence number.
  *
+ * Results are sent as they come, unless their netlink message has NLM_F_ACK.  Standard clients set
+ * that flag, expect one reply, and take the acknowledgment for the end of the exchange.  The
+ * requests of such a message therefore stay on the pending list until all have completed.  Their
+ * results then leave in one message, and the acknowledgment follows in a datagram of its own.
+ *
  * A struct paxos_requester represents a netlink socket that has sent such a request.  It counts the
  * requests whose results are not delivered yet, and keeps the results that did not fit in the
  * socket's receive buffer.  The namespace's tree holds a reference until the socket is released,
  * and each request holds another.  So do channel bindings, and GROUP_ADD and GROUP_DEL, whose
- * replies bypass the engine and are never resent.  While requester->lock is held and the requester
- * is not released, the socket's namespace is alive.
+ * replies bypass the engine.  While requester->lock is held and the requester is not released, the
+ * socket's namespace is alive.
  *
  * Netlink handlers submit requests.  Results are sent by the caller of paxos_requests_complete(),
  * which is normally the engine thread, without the engine lock.  Most functions here may sleep.
@@ -23,13 +28,17 @@
 #include <net/netlink.h>
 #include <net/sock.h>
 
-#include "../engine/outcome.h"
 #include "../extack.h"
 #include "../group.h"
 #include "family.h"
 #include "requester.h"
+#include "results.h"
 
-#define RESULTS_MAX	64u	/* maximum results per message */
+/*
+ * The engine may be waiting for requester->lock, so do not retry an allocation.  Do not use the
+ * memory reserves, even if the engine may: the socket would drop a pfmemalloc skb.
+ */
+#define SEND_GFP	(GFP_KERNEL | __GFP_NORETRY | __GFP_NOMEMALLOC)
 
 /* The socket's stream of ordered proposals without a client id. */
 struct stream {
@@ -43,18 +52,22 @@ struct paxos_requester {
 	struct kref refs;
 	struct mutex lock;		/* protects the fields below */
 	struct net *net;
-	const struct sock *sk;		/* may be freed once @released is set */
+	struct sock *sk;		/* may be freed once @released is set */
 	u32 portid;
 	bool released;
 	u32 inflight;			/* requests in @pending and @results */
-	struct list_head pending;	/* requests that have no result yet */
+	struct list_head pending;	/* requests whose result cannot be sent yet */
 	struct list_head results;	/* requests whose result is not delivered yet */
+	struct sk_buff_head unsent;	/* messages that are sent before @results */
 	struct stream stream;
 };
 
 static void requester_free(struct kref *refs)
 {
-	kfree(container_of(refs, struct paxos_requester, refs));
+	struct paxos_requester *requester = container_of(refs, struct paxos_requester, refs);
+
+	__skb_queue_purge(&requester->unsent);
+	kfree(requester);
 }
 
 struct paxos_requester *paxos_requester_hold(struct paxos_requester *requester)
@@ -177,7 +190,7 @@ static void requester_insert(struct paxos_net *pn, struct paxos_requester *reque
  */
 static struct paxos_requester *requester_get(struct net *net, struct sk_buff *skb, bool create)
 {
-	const struct sock *sk = NETLINK_CB(skb).sk;
+	struct sock *sk = NETLINK_CB(skb).sk;
 	struct paxos_net *pn = paxos_net(net);
 	u32 portid = NETLINK_CB(skb).portid;
 	struct paxos_requester *requester;
@@ -196,6 +209,7 @@ static struct paxos_requester *requester_get(struct net *net, struct sk_buff *sk
 		requester->portid = portid;
 		INIT_LIST_HEAD(&requester->pending);
 		INIT_LIST_HEAD(&requester->results);
+		__skb_queue_head_init(&requester->unsent);
 		requester_insert(pn, requester);
 	}
 	if (requester)
@@ -288,181 +302,98 @@ void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_bu
 	memalloc_noio_restore(flags);
 }
 
-static int put_result_details(struct sk_buff *skb, const struct paxos_request *request)
+/* Send @skb, which is consumed.  Returns false if it has to be sent again later. */
+static bool try_send(struct paxos_requester *requester, struct sk_buff *skb)
 {
-	/* With PAXOS_WHY_TRIMMED, the slot is the oldest snapshot that would be accepted. */
-	bool slot = !request->error || request->why == PAXOS_WHY_TRIMMED;
-	char text[PAXOS_MESSAGE_TEXT_MAX + 1];
+	int err = genlmsg_unicast(requester->net, skb, requester->portid);
 
-	if (slot && nla_put_u64_64bit(skb, PAXOS_RESULT_A_SLOT, request->slot, PAXOS_RESULT_A_PAD))
-		return -EMSGSIZE;
-	if (!request->error && nla_put_u64_64bit(skb, PAXOS_RESULT_A_BALLOT, request->ballot,
-						 PAXOS_RESULT_A_PAD))
-		return -EMSGSIZE;
-	if (request->why == PAXOS_WHY_DELIVERED &&
-	    nla_put_u64_64bit(skb, PAXOS_RESULT_A_SEQUENCE, request->slot, PAXOS_RESULT_A_PAD))
-		return -EMSGSIZE;
-	paxos_outcome_text(request, text);
-	return *text ? nla_put_string(skb, PAXOS_RESULT_A_MESSAGE, text) : 0;
+	/* Any other error means that the receiver is gone. */
+	return err != -EAGAIN && err != -ENOMEM && err != -ENOBUFS;
 }
 
-struct attr_u32 {
-	struct nlattr hdr;
-	u32 value;
-};
-
-struct attr_u64 {
-	struct nlattr hdr;
-	u64 value;
-} __packed;
-
-static struct attr_u32 attr_u32(u16 type, u32 value)
+static bool send_unsent(struct paxos_requester *requester)
 {
-	return (struct attr_u32) { { sizeof(struct attr_u32), type }, value };
-}
+	struct sk_buff *skb = __skb_dequeue(&requester->unsent);
 
-static struct attr_u64 attr_u64(u16 type, u64 value)
-{
-	return (struct attr_u64) { { sizeof(struct attr_u64), type }, value };
-}
-
-/*
- * Fast path: append a successful result with a single __skb_put().  Valid only on architectures
- * where 64-bit attributes need no padding.
- */
-static int put_success(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
-{
-	struct {
-		struct nlattr nest;
-		struct attr_u64 cookie;
-		struct attr_u32 error;
-		struct attr_u64 slot, ballot;
-	} *result;
-
-	if (skb_tailroom(skb) < (int)sizeof(*result))
-		return -EMSGSIZE;
-	result = __skb_put(skb, sizeof(*result));
-	result->nest = (struct nlattr) { sizeof(*result), PAXOS_A_RESULT | NLA_F_NESTED };
-	result->cookie = attr_u64(PAXOS_RESULT_A_COOKIE, nlreq->cookie);
-	result->error = attr_u32(PAXOS_RESULT_A_ERROR, 0);
-	result->slot = attr_u64(PAXOS_RESULT_A_SLOT, nlreq->request.slot);
-	result->ballot = attr_u64(PAXOS_RESULT_A_BALLOT, nlreq->request.ballot);
-	return 0;
-}
-
-static int put_result(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
-{
-	struct nlattr *nest;
-
-	if (!nlreq->request.error && IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
-		return put_success(skb, nlreq);
-	nest = nla_nest_start(skb, PAXOS_A_RESULT);
-	if (!nest)
-		return -EMSGSIZE;
-	if (nla_put_u64_64bit(skb, PAXOS_RESULT_A_COOKIE, nlreq->cookie, PAXOS_RESULT_A_PAD) ||
-	    nla_put_u32(skb, PAXOS_RESULT_A_ERROR, -nlreq->request.error) ||
-	    put_result_details(skb, &nlreq->request)) {
-		nla_nest_cancel(skb, nest);
-		return -EMSGSIZE;
+	if (!try_send(requester, skb_get(skb))) {
+		__skb_queue_head(&requester->unsent, skb);
+		return false;
 	}
-	nla_nest_end(skb, nest);
-	return 0;
+	consume_skb(skb);
+	return true;
 }
 
-/* Size of a successful proposal's result.  Other results may also carry a message string. */
-#define CHOSEN_SIZE	(nla_total_size(0) + nla_total_size(sizeof(u32)) + \
-			 3 * nla_total_size_64bit(sizeof(u64)))
-
-/*
- * Payload size for a message with the results from @first on.  Falls back to the default size if a
- * result is an error, whose length is unknown, or if the results need more than that.
- */
-static size_t results_size(const struct paxos_requester *requester,
-			   const struct paxos_nl_request *first)
+/* Like netlink_ack() without memory.  ENOBUFS makes the client send PAXOS_CMD_RESULTS. */
+static void report_overrun(struct paxos_requester *requester)
 {
-	size_t size = nla_total_size(PAXOS_NAME_MAX + 1);
-	const struct paxos_nl_request *nlreq = first;
-	u32 count = 0;
-
-	list_for_each_entry_from(nlreq, &requester->results, node) {
-		if (nlreq->request.error || size + CHOSEN_SIZE > GENLMSG_DEFAULT_SIZE)
-			return GENLMSG_DEFAULT_SIZE;
-		if (count++ == RESULTS_MAX)
-			break;
-		size += CHOSEN_SIZE;
-	}
-	return size;
+	WRITE_ONCE(requester->sk->sk_err, ENOBUFS);
+	requester->sk->sk_error_report(requester->sk);
 }
 
-/*
- * Build one message from the oldest results that share a sequence number, command and group.
- * *@last is set to the last result in it.  Returns NULL on failure.
- */
-static struct sk_buff *results_message(struct paxos_requester *requester,
-				       struct paxos_nl_request **last)
+/* Send the oldest results in one message, and queue their acknowledgment if they have one. */
+static bool send_oldest_results(struct paxos_requester *requester)
 {
-	struct paxos_nl_request *first = list_first_entry(&requester->results,
-							  struct paxos_nl_request, node);
-	struct paxos_nl_request *nlreq;
-	struct sk_buff *skb;
-	u32 count = 0;
-	void *hdr;
+	struct sk_buff *skb, *ack = NULL;
+	struct paxos_nl_request *last;
+	struct list_head sent;
 
-	/*
-	 * The engine may be waiting for requester->lock, so do not retry the allocation.  Do not
-	 * use the memory reserves, even if the engine may: the socket would drop a pfmemalloc skb.
-	 */
-	skb = genlmsg_new(results_size(requester, first),
-			  GFP_KERNEL | __GFP_NORETRY | __GFP_NOMEMALLOC);
-	if (!skb)
-		return NULL;
-	hdr = genlmsg_put(skb, requester->portid, first->seq, &paxos_family, 0, first->cmd);
-	if (!hdr || nla_put_string(skb, PAXOS_A_GROUP, first->group->name))
-		goto free;
-	list_for_each_entry(nlreq, &requester->results, node) {
-		if (count == RESULTS_MAX || nlreq->seq != first->seq ||
-		    nlreq->cmd != first->cmd || nlreq->group != first->group)
-			break;
-		/* Results with a message string may not fit; they go into the next skb. */
-		if (put_result(skb, nlreq))
-			break;
-		count++;
+	skb = paxos_results_message(&requester->results, requester->portid, SEND_GFP, &last);
+	if (skb && last->last)
+		ack = paxos_ack_message(&last->header, requester->portid, SEND_GFP);
+	if (!skb || (last->last && !ack)) {
+		nlmsg_free(skb);
+		report_overrun(requester);
+		return false;
 	}
-	if (!count)
-		goto free;
-	*last = list_prev_entry(nlreq, node);
-	genlmsg_end(skb, hdr);
-	return skb;
-free:
-	nlmsg_free(skb);
-	return NULL;
+	if (!try_send(requester, skb)) {
+		nlmsg_free(ack);
+		return false;
+	}
+	if (ack)
+		__skb_queue_tail(&requester->unsent, ack);
+	list_cut_position(&sent, &requester->results, &last->node);
+	free_completed(requester, &sent);
+	return true;
 }
 
 /*
- * Send results until the socket's receive buffer is full.  The rest are retried on
+ * Send messages until the socket's receive buffer is full.  The rest are retried on
  * PAXOS_CMD_RESULTS or when more requests complete.  The engine may wait for requester->lock, and a
  * storage driver may wait for the engine, so allocations here must not start I/O.
  */
 static void send_results(struct paxos_requester *requester)
 {
 	unsigned int flags = memalloc_noio_save();
-	struct paxos_nl_request *last;
-	struct list_head sent;
-	struct sk_buff *skb;
-	int err;
+	bool sent = true;
 
-	while (!list_empty(&requester->results) && socket_is_open(requester)) {
-		skb = results_message(requester, &last);
-		if (!skb)
-			break;
-		err = genlmsg_unicast(requester->net, skb, requester->portid);
-		/* Retry these later.  Any other error means that the receiver is gone. */
-		if (err == -EAGAIN || err == -ENOMEM || err == -ENOBUFS)
-			break;
-		list_cut_position(&sent, &requester->results, &last->node);
-		free_completed(requester, &sent);
+	while (sent && socket_is_open(requester)) {
+		if (!skb_queue_empty(&requester->unsent))
+			sent = send_unsent(requester);
+		else
+			sent = !list_empty(&requester->results) && send_oldest_results(requester);
 	}
 	memalloc_noio_restore(flags);
+}
+
+/**
+ * paxos_requester_reply() - send the reply to a queued command that has no RESULT
+ * @requester: from paxos_requester_get()
+ * @reply: the message; consumed
+ * @ack: its acknowledgment, or NULL; consumed
+ *
+ * Both are kept like results if they do not fit in the receive buffer.
+ *
+ * Context: Process context.
+ */
+void paxos_requester_reply(struct paxos_requester *requester, struct sk_buff *reply,
+			   struct sk_buff *ack)
+{
+	mutex_lock(&requester->lock);
+	__skb_queue_tail(&requester->unsent, reply);
+	if (ack)
+		__skb_queue_tail(&requester->unsent, ack);
+	send_results(requester);
+	mutex_unlock(&requester->lock);
 }
 
 /* Free the undelivered results of a requester that is released. */
@@ -475,11 +406,26 @@ static void drop_results(struct paxos_requester *requester)
 	INIT_LIST_HEAD(&requester->results);
 }
 
-/* Does @next follow @nlreq in the pending list, and does it use the same budget? */
+/* Can @next move to the results together with @nlreq, and does it use the same budget? */
 static bool continues_run(const struct paxos_nl_request *nlreq, const struct paxos_nl_request *next)
 {
 	return nlreq->node.next == &next->node && nlreq->request.kind == next->request.kind &&
-	       nlreq->request.origin == next->request.origin;
+	       nlreq->request.origin == next->request.origin && !next->last;
+}
+
+/* @nlreq has completed.  Move its message's requests to the results if all of them have. */
+static void hold_result(struct paxos_requester *requester, struct paxos_nl_request *nlreq)
+{
+	struct paxos_nl_request *last = nlreq->last;
+
+	paxos_budget_return(&nlreq->group->budgets, &nlreq->request, nlreq->cost);
+	nlreq->held = true;
+	if (--last->unfinished)
+		return;
+	list_for_each_entry_continue_reverse(nlreq, &requester->pending, node)
+		if (nlreq->last != last)
+			break;
+	list_bulk_move_tail(&requester->results, nlreq->node.next, &last->node);
 }
 
 /*
@@ -492,6 +438,11 @@ static void queue_results(struct paxos_requester *requester, struct list_head *r
 	u32 cost = 0;
 
 	list_for_each_entry_safe(nlreq, next, requests, request.list) {
+		/* After a release, nlreq->last may have been freed. */
+		if (nlreq->last && !requester->released) {
+			hold_result(requester, nlreq);
+			continue;
+		}
 		first = first ?: nlreq;
 		cost += nlreq->cost;
 		if (!list_is_last(&nlreq->request.list, requests) && continues_run(nlreq, next))
@@ -582,15 +533,21 @@ static u32 attach_requests(struct genl_info *info, struct paxos_requester *reque
 			   struct paxos_group *group, enum paxos_origin origin,
 			   struct list_head *list, u32 count)
 {
-	struct paxos_nl_request *nlreq;
+	struct paxos_nl_request *nlreq, *last = NULL;
 	u32 cost = 0;
 
+	if (info->nlhdr->nlmsg_flags & NLM_F_ACK) {
+		last = list_last_entry(list, struct paxos_nl_request, node);
+		last->header = *info->nlhdr;
+		last->unfinished = count;
+	}
 	refcount_add(count, &requester->refs.refcount);
 	refcount_add(count, &group->refs.refcount);
 	list_for_each_entry(nlreq, list, node) {
 		nlreq->requester = requester;
 		nlreq->group = group;
-		nlreq->seq = info->snd_seq;
+		nlreq->last = last;
+		nlreq->header.nlmsg_seq = info->snd_seq;
 		nlreq->cmd = info->genlhdr->cmd;
 		nlreq->request.owner = &requester->owner;
 		nlreq->request.origin = origin;
@@ -601,7 +558,7 @@ static u32 attach_requests(struct genl_info *info, struct paxos_requester *reque
 }
 
 /**
- * paxos_nl_submit() - acknowledge a netlink request and queue its work for the engine
+ * paxos_nl_submit() - queue the work of a netlink request for the engine
  * @skb: the netlink request
  * @info: generic netlink information of the request
  * @group: the target group
@@ -610,7 +567,8 @@ static u32 attach_requests(struct genl_info *info, struct paxos_requester *reque
  *	free any that are still on the list on return
  * @count: number of entries on @list
  *
- * Return: the doit's return value: -EINTR if the request was acknowledged, or an error.
+ * Return: the doit's return value: an error if nothing was queued, or else -EINTR, which keeps
+ * netlink from acknowledging the request.
  */
 int paxos_nl_submit(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
 		    enum paxos_origin origin, struct list_head *list, u32 count)
@@ -629,7 +587,7 @@ int paxos_nl_submit(struct sk_buff *skb, struct genl_info *info, struct paxos_gr
 		goto put;
 
 	/* From here on every request gets a result, even if the queue is closed. */
-	err = paxos_nl_acknowledge(skb, info);
+	err = -EINTR;
 	if (paxos_queue_add(&group->queue, &requests)) {
 		list_for_each_entry(request, &requests, list)
 			request->error = -ESHUTDOWN;
@@ -669,9 +627,13 @@ static void requester_release(struct paxos_requester *requester)
 
 	mutex_lock(&requester->lock);
 	drop_results(requester);
-	/* requests_done() frees these when they complete. */
 	list_for_each_entry_safe(nlreq, next, &requester->pending, node) {
 		list_del_init(&nlreq->node);
+		if (nlreq->held) {
+			paxos_nl_request_free(nlreq);
+			continue;
+		}
+		/* requests_done() frees it when it completes. */
 		paxos_queue_abandon(&nlreq->group->queue, &nlreq->request);
 		paxos_engine_wake(nlreq->group);
 	}

@@ -4,6 +4,7 @@
 #define _PAXOS_REQUESTER_H
 
 #include <linux/gfp.h>
+#include <linux/netlink.h>
 
 #include "../buf.h"
 #include "../request.h"
@@ -23,8 +24,11 @@ struct paxos_nl_request {
 	struct paxos_requester *requester;
 	struct paxos_group *group;
 	u32 cost;			/* bytes that it takes from its budget (budget.c) */
-	u32 seq;			/* netlink sequence number of the request */
+	struct nlmsghdr header;		/* of its message; except in @last, only nlmsg_seq is set */
 	u8 cmd;				/* command of the request and of its reply */
+	bool held;			/* completed, but waits for the rest of its message */
+	u16 unfinished;			/* in @last: the message's requests that are not @held */
+	struct paxos_nl_request *last;	/* of its message, if that has NLM_F_ACK; else NULL */
 	u64 cookie;			/* user's value, echoed in the result */
 };
 
@@ -56,6 +60,8 @@ void paxos_requester_put(struct paxos_requester *requester);
 bool paxos_requester_closed(struct paxos_requester *requester);
 bool paxos_requester_released(const struct paxos_requester *requester);
 int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *reply);
+void paxos_requester_reply(struct paxos_requester *requester, struct sk_buff *reply,
+			   struct sk_buff *ack);
 void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_buff *request,
 				 int err, struct netlink_ext_ack *extack);
 

@@ -77,6 +77,7 @@ replay='replay{ batches=0 records=0 slots=0 bytes=0 time_us=* }'
 settings='version=* log_format=* log_format_max=* heartbeat_ms=100 election_ms=1000'
 report='report{ applied=1 ready digest_slot=2 digest=3 error=oops ago_ms=* unapplied=4 }'
 histogram="sum_us=0 $(repeat 28 'bucket=0 %.0s')"
+succeeded='group=? result{ cookie=0 error=0 slot=* ballot=* } ok'
 stamp='sequence=* time_ns=[1-9]*'
 
 lone_node() {
@@ -153,14 +154,13 @@ two_voters() {
 	event => group=a event{ type=6 $stamp node=2 health=1 health_was=3 }
 	event => group=a event{ type=4 $stamp role=3 role_was=? }
 	event => group=a event{ type=5 $stamp node=1 ballot=* }
-	propose group=a proposal{ cookie=7 value=#32768 timeout_ms=3600000 }
-	results 1 => cookie=7 error=0 slot=[1-9]* ballot=[1-9]*
+	propose group=a proposal{ cookie=7 value=#32768 timeout_ms=3600000 } \
+		=> group=a result{ cookie=7 error=0 slot=[1-9]* ballot=[1-9]* } ok
 	until dump learn group=a => group=a first=1 chosen=* generation=* ... \
 		entry{ slot=* ballot=[1-9]* origin=1 type=2 value=#32768 } ... ok
 	dump learn group=a count=1 => group=a first=1 chosen=* generation=* \
 		entry{ slot=1 ballot=* origin=1 type=1 } ok
-	claim_set group=b claim=#31 slot=$((slot_limit - 1))
-	results 1 => cookie=0 error=0 ...
+	claim_set group=b claim=#31 slot=$((slot_limit - 1)) => $succeeded
 	claim_report group=b claim=redis report{ applied=1 ready digest_slot=2 digest=3 error=oops unapplied=4 }
 	until status group=a => ... role=3 state=3 leader=1 ballot=* ... peer{ node=2 \
 		address=127.0.0.1:7402 voter=1 health=1 rtt_us=* chosen=* heard_ms=* disk=#16 member=1 \
@@ -177,20 +177,72 @@ two_voters() {
 	EOF
 }
 
+batch() { repeat "$1" "proposal{ value=x cookie=%d ${2-} } "; } # count [attributes]
+results_of() { repeat "$1" "result{ cookie=%d $2 } "; } # count pattern
+chosen_result='error=0 slot=[1-9]* ballot=[1-9]*'
+
+# MEMBER_CHANGE succeeds in third_node, and GROUP_DEL is in deletions.
+queued_commands() {
+	ask <<-EOF
+	barrier group=a => $succeeded
+	leader_transfer group=a node=1 => $succeeded
+	trim group=a slot=1 => $succeeded
+	snapshot_installed group=a slot=1 => $succeeded
+	claim_set group=a claim=x slot=1 => $succeeded
+	claim_del group=a claim=x => $succeeded
+	finalize group=a => $succeeded
+	claim_del group=a claim=x => group=a result{ cookie=0 error=2 message=no such claim: x } ok
+	member_change group=a member_op=3 node=9 => group=a result{ cookie=0 error=2 message=no ... } ok
+	send propose group=b $(batch 256)
+	message => group=b $(results_of 256 "$chosen_result")
+	message => ok
+	post barrier group=a
+	message => ${succeeded% ok}
+	nothing
+	EOF
+}
+
+# A large reply fits only into an empty socket, and then nothing else does.
+full_socket() {
+	ask <<-EOF
+	socket 1 small
+	send propose group=a $(batch 100)
+	overrun
+	send propose group=a $(batch 9)
+	again
+	socket 0
+	until status group=a => ... pending=0 ...
+	barrier group=a
+	socket 1
+	message => group=a $(results_of 100 "$chosen_result")
+	nothing
+	kept => ok
+	kept => group=a $(results_of 9 "$chosen_result")
+	kept => ok
+	kept => group=a $(results_of 9 "$chosen_result")
+	kept => ok
+	post results
+	nothing
+	socket 2 small
+	send propose group=a $(batch 100)
+	overrun
+	close
+	EOF
+}
+
 # Node 3 is stopped during its removal.  If it learned of that, it might send nothing to refuse.
 third_node() {
 	ask <<-EOF || return
 	$(add_node c 3)
 	peer_add group=c node=1 address=127.0.0.1:7401
-	member_change group=a member_op=1 node=3 address=127.0.0.1:7403 timeout_ms=3600000
-	results 1 => cookie=0 error=0 ...
+	member_change group=a member_op=1 node=3 address=127.0.0.1:7403 timeout_ms=3600000 \
+		=> $succeeded
 	event => group=a event{ type=7 $stamp node=3 member=1 voter=0 slot=[1-9]* }
 	event => group=a event{ type=8 $stamp slot=[1-9]* }
 	until status group=c => ... role=4 state=3 ... given_address=127.0.0.1:7401 \
 		recorded_address=127.0.0.1:7401 recorded_up=? ...
 	group_del group=c
-	member_change group=a member_op=3 node=3 timeout_ms=3600000
-	results 1 => cookie=0 error=0 ...
+	member_change group=a member_op=3 node=3 timeout_ms=3600000 => $succeeded
 	EOF
 	ask <<-EOF
 	$(add_node c 3)
@@ -206,28 +258,80 @@ third_node() {
 	EOF
 }
 
-# Nothing succeeds without node 2.  The results of socket 1 take several messages.  108 is ESHUTDOWN.
+# The event comes just before the reply.  The pause of "nothing" lets the reply find the socket full.
+deletions() {
+	ask <<-EOF
+	socket 1 small
+	send propose group=a $(batch 100)
+	overrun
+	send group_del group=c
+	event => group=c event{ type=2 $stamp node=3 }
+	socket 0
+	nothing
+	socket 1
+	kept => group=a result{ ... }
+	kept => ok
+	kept => group=c
+	kept => ok
+	socket 0
+	group_del group=b => group=b ok
+	EOF
+}
+
+withdrawn='error=113 message=no quorum: the value was never sent and is withdrawn'
+stopped='error=108 message=the group was stopped on this node: the value may still be chosen'
+
+# Nothing succeeds without node 2, so the timeouts determine the order of the results.
+late_results() {
+	ask <<-EOF
+	until status group=a => ... role=1 state=6 ...
+	send propose group=a proposal{ value=x cookie=1 timeout_ms=1000 } \
+		proposal{ value=x cookie=2 timeout_ms=1 client=1 sequence=1 }
+	post propose group=a proposal{ value=x cookie=3 timeout_ms=500 } \
+		proposal{ value=x cookie=4 timeout_ms=1 }
+	message => group=a result{ cookie=4 $withdrawn }
+	message => group=a result{ cookie=3 $withdrawn }
+	message => group=a result{ cookie=1 $withdrawn } \
+		result{ cookie=2 error=110 message=timed out: the value may still be chosen }
+	message => ok
+	post propose group=a proposal{ value=x cookie=5 timeout_ms=100 }
+	send propose group=a proposal{ value=x cookie=6 timeout_ms=100 }
+	message => group=a result{ cookie=5 $withdrawn }
+	message => group=a result{ cookie=6 $withdrawn }
+	message => ok
+	send propose group=a proposal{ value=x timeout_ms=3600000 } proposal{ value=x timeout_ms=1 }
+	send propose group=a proposal{ value=x timeout_ms=1 } proposal{ value=x timeout_ms=3600000 }
+	until status group=a => ... pending=2 ...
+	nothing
+	close
+	socket 1
+	until status group=a => ... pending=0 ...
+	EOF
+}
+
+# Without NLM_F_ACK, the results of socket 1 take several messages.
 full_queues() {
 	local values
-	values=$(repeat 256 'proposal{ value=x cookie=%d timeout_ms=3600000 } ')
-	px 9 group del c && px 9 group del b && ask <<-EOF
-	until status group=a => ... role=1 state=6 ...
+	values=$(batch 256 timeout_ms=3600000)
+	ask <<-EOF
 	socket 1
-	propose group=a ${values//3600000/1}
-	results 256 => cookie=[1-9]* error=* message=* ...
+	post propose group=a $(batch 256 timeout_ms=1)
+	results 256 => cookie=[1-9]* $withdrawn
 	propose group=a $values proposal{ value=x } => ENOBUFS more than 256 proposals in one request; ...
-	propose group=a $values
+	send propose group=a $values
 	barrier group=a => ENOBUFS this socket has 256 requests in flight; the limit is 256
 	socket 2
-	barrier group=a timeout_ms=3600000
+	send barrier group=a timeout_ms=3600000
 	propose group=a stream=1 proposal{ value=x sequence=1 } => EBUSY a new stream must wait ...
 	socket 0
 	status group=a => ... pending=257 ...
-	group_del group=a
+	group_del group=a => group=a ok
 	socket 1
-	results 256 => cookie=[1-9]* error=108 ...
+	message => group=a $(results_of 256 "$stopped")
+	message => ok
 	socket 2
-	results 1 => cookie=0 error=108 ...
+	message => group=a result{ cookie=0 error=108 message=the group was stopped on this node }
+	message => ok
 	event => group=a event{ type=2 $stamp node=1 }
 	EOF
 }
@@ -238,6 +342,10 @@ ok "replies: the table of peers is bounded, and dumped whole" many_peers
 ok "replies: the status, counters and events of a node that waits for another" lone_node
 ok "replies: malformed commands are refused, and the text says why" bad_commands
 ok "replies: a peer's status and reports, and the entries of the log" two_voters
+ok "replies: a queued command is acknowledged after its only reply" queued_commands
+ok "replies: a full socket loses no acknowledgment, and none overtakes its results" full_socket
 ok "replies: events and stray datagrams of a node that joins and is removed" third_node
+ok "replies: a deletion is acknowledged after its reply, also on a full socket" deletions
+ok "replies: an acknowledged batch waits for its last result, unless its socket closes" late_results
 ok "replies: queues are bounded, and a deletion fails each request in them" full_queues
 ip netns del n9

@@ -6,17 +6,27 @@
  *	[until] [dump] COMMAND ATTRIBUTE... [=> PATTERN]
  *				send a request; by default, it only has to succeed.  With "until",
  *				repeat it until the reply matches
+ *	send COMMAND ATTRIBUTE...	only send a request, with NLM_F_ACK
+ *	post COMMAND ATTRIBUTE...	the same, without that flag
+ *	again			send the last request again, with the same sequence number
+ *	message => PATTERN	read one datagram, which must hold one message
+ *	kept => PATTERN		the same, but ignore ENOBUFS, and send RESULTS if none is there
  *	results COUNT => PATTERN	read that many results of queued commands
+ *	nothing			no message arrives within 100 ms
+ *	overrun			wait until the socket reports ENOBUFS
  *	event => PATTERN	wait until an event of this run matches
- *	socket NUMBER		use another socket from here on
+ *	socket NUMBER [small]	use another socket from here on; with the least receive buffer
+ *	close			close the socket
  *
  * An attribute is "flag", "name=value" or "name{ ATTRIBUTE... }".  The value "#N" is N bytes long.
  * A reply lists its attributes by number, and ends with "ok" or with the error and its text.
  * Each word of a pattern is a glob, and "..." matches any number of words.
  */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -170,8 +180,15 @@ static bool reply_matches(void)
 	return matches(pattern, reply);
 }
 
+static void complain(const char *what)
+{
+	printf("%s\nwanted: %s\ngot:    %s\n", what, pattern, reply);
+	failures++;
+}
+
 static bool take_reply(const struct nlmsghdr *header, void *one)
 {
+	const struct nlmsghdr *echo = &((const struct nlmsgerr *)NLMSG_DATA(header))->msg;
 	char text[RAW_TEXT_MAX];
 	int error;
 
@@ -180,6 +197,9 @@ static bool take_reply(const struct nlmsghdr *header, void *one)
 				 (char *)header + header->nlmsg_len);
 		return one;
 	}
+	if (header->nlmsg_type == NLMSG_ERROR &&
+	    (echo->nlmsg_type != raw_family || echo->nlmsg_seq != header->nlmsg_seq))
+		raw_refused(EPROTO, "an acknowledgment does not quote its request");
 	error = raw_error(header, text);
 	fprintf(out, "%s %s", error ? strerrorname_np(error) : "ok", text);
 	return true;
@@ -189,10 +209,8 @@ static void check_result(const struct nlattr *result, void *unused __attribute__
 {
 	print_attributes("result", raw_data(result), (char *)result + result->nla_len);
 	results--;
-	if (reply_matches())
-		return;
-	printf("result\nwanted: %s\ngot:    %s\n", pattern, reply);
-	failures++;
+	if (!reply_matches())
+		complain("result");
 }
 
 static bool take_results(const struct nlmsghdr *header, void *unused)
@@ -214,6 +232,40 @@ static void use_socket(unsigned int number)
 	raw_fd = fds[number];
 }
 
+static void build_request(const char *command, uint16_t flags)
+{
+	raw_begin(raw_family, flags, find("cmd", command)->number, PAXOS_GENL_VERSION);
+	put_attributes("");
+}
+
+static bool take_all(const struct nlmsghdr *header, void *unused)
+{
+	take_reply(header, unused);
+	return false;
+}
+
+static void await_overrun(void)
+{
+	struct pollfd poller = { .fd = raw_fd };
+
+	if (poll(&poller, 1, PATIENCE_S * 1000) != 1 ||
+	    recv(raw_fd, NULL, 0, MSG_PEEK) >= 0 || errno != ENOBUFS)
+		raw_refused(EPROTO, "the socket reports no overrun");
+}
+
+/* How many kept messages fit into a small buffer at once depends on the kernel's version. */
+static void fetch_kept(void)
+{
+	while (recv(raw_fd, NULL, 0, MSG_PEEK | MSG_DONTWAIT) < 0) {
+		if (errno == ENOBUFS)
+			continue;
+		raw_begin(raw_family, 0, PAXOS_CMD_RESULTS, PAXOS_GENL_VERSION);
+		raw_send();
+		if (!raw_ready(PATIENCE_S * 1000))
+			raw_refused(ETIMEDOUT, "no message was kept");
+	}
+}
+
 static void request(char *word)
 {
 	bool until = is(word, "until"), dump;
@@ -222,9 +274,7 @@ static void request(char *word)
 	word = until ? strtok(NULL, " \t") : word;
 	dump = is(word, "dump");
 	word = dump ? strtok(NULL, " \t") : word;
-	raw_begin(raw_family, dump ? NLM_F_DUMP : NLM_F_ACK, find("cmd", word)->number,
-		  PAXOS_GENL_VERSION);
-	put_attributes("");
+	build_request(word, dump ? NLM_F_DUMP : NLM_F_ACK);
 	do {
 		raw_send();
 		while (!raw_receive(take_reply, NULL))
@@ -232,8 +282,7 @@ static void request(char *word)
 		if (reply_matches())
 			return;
 	} while (--tries && !usleep(100000));
-	printf("%s\nwanted: %s\ngot:    %s\n", word, pattern, reply);
-	failures++;
+	complain(word);
 	if (until)
 		exit(1);
 }
@@ -282,6 +331,26 @@ int main(void)
 		word = strtok(line, " \t");
 		if (is(word, "socket")) {
 			use_socket(atoi(strtok(NULL, " ")));
+			if (is(strtok(NULL, " "), "small"))
+				setsockopt(raw_fd, SOL_SOCKET, SO_RCVBUF, &(int){ 1 }, sizeof(int));
+		} else if (is(word, "close")) {
+			close(raw_fd);
+		} else if (is(word, "send") || is(word, "post")) {
+			build_request(strtok(NULL, " \t"), is(word, "send") ? NLM_F_ACK : 0);
+			raw_send();
+		} else if (is(word, "again")) {
+			raw_send();
+		} else if (is(word, "message") || is(word, "kept")) {
+			if (is(word, "kept"))
+				fetch_kept();
+			raw_receive(take_all, NULL);
+			if (!reply_matches())
+				complain(word);
+		} else if (is(word, "nothing")) {
+			if (raw_ready(100))
+				raw_refused(EPROTO, "an unexpected message has arrived");
+		} else if (is(word, "overrun")) {
+			await_overrun();
 		} else if (is(word, "results")) {
 			for (results = atoi(strtok(NULL, " ")); results > 0;)
 				raw_receive(take_results, NULL);

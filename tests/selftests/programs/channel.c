@@ -195,16 +195,19 @@ static bool take_generation(const struct nlmsghdr *header, void *generation)
 
 static bool take_result(const struct nlmsghdr *header, void *context)
 {
-	*(int *)context = raw_number(raw_inside(raw_top(header, PAXOS_A_RESULT),
-						PAXOS_RESULT_A_ERROR));
+	struct ack *ack = context;
+
+	if (!take_ack(header, ack))
+		ack->error = raw_number(raw_inside(raw_top(header, PAXOS_A_RESULT),
+						   PAXOS_RESULT_A_ERROR));
 	return true;
 }
 
 static void try_guarded(uint8_t command, uint64_t generation)
 {
-	int error;
+	struct ack ack;
 
-	begin(command, NLM_F_ACK);
+	begin(command, 0);
 	raw_put_u64(PAXOS_A_GENERATION, generation);
 	if (command == PAXOS_CMD_PROPOSE)
 		raw_put_proposal("guarded", 1, 0);
@@ -213,10 +216,8 @@ static void try_guarded(uint8_t command, uint64_t generation)
 	if (command == PAXOS_CMD_CLAIM_SET)
 		raw_put_string(PAXOS_A_CLAIM, "guarded");
 	raw_send();
-	error = await_ack().error;
-	if (!error)
-		raw_receive(take_result, &error);
-	printf("%s ", error ? strerrorname_np(error) : "ok");
+	raw_receive(take_result, &ack);
+	printf("%s ", ack.error ? strerrorname_np(ack.error) : "ok");
 }
 
 static void run_generation(const char *number)

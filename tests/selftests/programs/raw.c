@@ -4,6 +4,7 @@
  * include/uapi: one socket, one request at a time.  Whatever fails ends the process.
  */
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -254,6 +255,11 @@ bool raw_receive(bool (*take)(const struct nlmsghdr *header, void *context), voi
 	return false;
 }
 
+bool raw_ready(int timeout_ms)
+{
+	return poll(&(struct pollfd){ .fd = raw_fd, .events = POLLIN }, 1, timeout_ms) > 0;
+}
+
 void raw_refused(int error, const char *text)
 {
 	fprintf(stderr, "%s: %s\n", strerrorname_np(error), text);
@@ -294,10 +300,10 @@ static bool take_results(const struct nlmsghdr *header, void *context)
 		error = raw_error(header, text);
 		if (error)
 			raw_refused(error, text);
+		if (results->unanswered)
+			raw_refused(EPROTO, "the acknowledgment came before a result");
 		results->acknowledged = true;
 	} else {
-		if (results->acknowledged_first && !results->acknowledged)
-			raw_refused(EPROTO, "a result came before the acknowledgment");
 		raw_each(header, PAXOS_A_RESULT, take_result, results);
 	}
 	return results->acknowledged && !results->unanswered;

@@ -37,7 +37,6 @@ void raw_put_proposal(const char *value, uint64_t cookie, uint32_t timeout_ms);
 struct raw_results {
 	unsigned int unanswered;
 	bool acknowledged;
-	bool acknowledged_first;	/* no result may come before the acknowledgment */
 	void (*take)(uint64_t cookie, uint64_t slot, void *context);
 	void *context;
 };
@@ -47,6 +46,9 @@ void raw_await_results(struct raw_results *results);
 
 /* Reads one datagram, and gives each message of it to @take until that says true. */
 bool raw_receive(bool (*take)(const struct nlmsghdr *header, void *context), void *context);
+
+/* Waits until the socket has a datagram or an error.  False after @timeout_ms. */
+bool raw_ready(int timeout_ms);
 
 /* What is in a message. */
 int raw_error(const struct nlmsghdr *header, char text[RAW_TEXT_MAX]);

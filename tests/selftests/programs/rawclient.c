@@ -46,7 +46,6 @@ static int propose(int count, char **word)
 {
 	struct raw_results results = {
 		.unanswered = count - 1,
-		.acknowledged_first = true,
 		.take = print_result,
 	};
 

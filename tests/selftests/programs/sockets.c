@@ -69,32 +69,32 @@ static void await_results(unsigned int results)
 	raw_await_results(&state);
 }
 
-static void begin(uint8_t command, uint16_t flags)
+static void begin(uint8_t command)
 {
 	uint32_t timeout_ms = TIMEOUT_MS;
 
-	raw_begin(raw_family, flags, command, PAXOS_GENL_VERSION);
+	raw_begin(raw_family, 0, command, PAXOS_GENL_VERSION);
 	raw_put_string(PAXOS_A_GROUP, group);
 	if (command != PAXOS_CMD_PROPOSE)
 		raw_put(PAXOS_A_TIMEOUT_MS, &timeout_ms, sizeof(timeout_ms));
 }
 
 /* Build a message with at most @most of the mode's requests, and return their number. */
-static unsigned int build(unsigned int most, uint16_t flags)
+static unsigned int build(unsigned int most)
 {
 	unsigned int batch = bytes > 64 || is_mode("stragglers") ? 1 : BATCH_MAX;
 
 	if (is_mode("barriers") || is_mode("confirm")) {
-		begin(PAXOS_CMD_BARRIER, flags);
+		begin(PAXOS_CMD_BARRIER);
 		return 1;
 	}
 	if (is_mode("claims")) {
-		begin(PAXOS_CMD_CLAIM_SET, flags);
+		begin(PAXOS_CMD_CLAIM_SET);
 		raw_put_string(PAXOS_A_CLAIM, "sockets");
 		raw_put_u64(PAXOS_A_SLOT, ++last_slot);
 		return 1;
 	}
-	begin(PAXOS_CMD_PROPOSE, flags);
+	begin(PAXOS_CMD_PROPOSE);
 	for (unsigned int i = 0; is_mode("stragglers") && i < SHORT_LIVED; i++)
 		raw_put_proposal(value, 0, 1);
 	batch = batch < most ? batch : most;
@@ -103,7 +103,7 @@ static unsigned int build(unsigned int most, uint16_t flags)
 	return batch;
 }
 
-static bool take_acknowledgment(const struct nlmsghdr *header, void *context)
+static bool take_refusal(const struct nlmsghdr *header, void *context)
 {
 	char text[RAW_TEXT_MAX];
 	int *error = context;
@@ -122,13 +122,13 @@ static unsigned int fill(void)
 	unsigned int queued = 0;
 
 	while (queued < count) {
-		unsigned int batch = build(count - queued, NLM_F_ACK);
+		unsigned int batch = build(count - queued);
 		uint64_t ns = now_ns();
-		int error;
+		int error = 0;
 
 		raw_send();
-		while (!raw_receive(take_acknowledgment, &error))
-			;
+		while (!error && raw_ready(0))
+			raw_receive(take_refusal, &error);
 		ns = now_ns() - ns;
 		if (error) {
 			refusal_ns = ns > refusal_ns ? ns : refusal_ns;
@@ -159,7 +159,7 @@ static void complete_all(void)
 	for (unsigned int i = 0; i < sockets; i++) {
 		raw_fd = fds[i];
 		for (unsigned int queued = 0; queued < count; raw_send())
-			queued += build(count - queued, 0);
+			queued += build(count - queued);
 	}
 	for (unsigned int i = 0; i < sockets; i++) {
 		raw_fd = fds[i];
@@ -194,7 +194,7 @@ static void join(uint32_t multicast)
 static void commit(unsigned int values)
 {
 	while (values--) {
-		build(1, 0);
+		build(1);
 		raw_send();
 		await_results(1);
 	}
@@ -219,7 +219,7 @@ static void time_commits(int own, uint32_t learned)
 			join(learned);
 			continue;
 		}
-		begin(PAXOS_CMD_BARRIER, 0);
+		begin(PAXOS_CMD_BARRIER);
 		raw_send();
 		await_results(1);
 	}
