@@ -12,6 +12,8 @@ part ci released-options 30 background "Command lines and configuration files pa
 	userspace/tests/released-options "$previous"
 part ci symbol-versions 15 history "A module that was built for the previous release loads and runs." \
 	keeps_symbols_of "$previous"
+part ci released-tools 40 history "The previous release's programs run on this module, and the reverse." \
+	swaps_tools_with "$previous"
 # shellcheck disable=SC2086 # several words
 part release older-options 90 background,history "The same as released-options, for each release since 0.3.0." \
 	userspace/tests/released-options $older
@@ -52,6 +54,37 @@ keeps_symbols_of() { # release
 		in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/" \
 			--file "$rebuilt/paxos_consumer.ko:/rebuilt/" || status=1
 	rm -rf "$rebuilt"
+	return $status
+}
+
+# The examples are compiled with the release's headers, and linked with its library.
+build_released_examples() { # release, output directory
+	local sources tools example
+	sources=$(tests/lab/released "$1") && tools=$(tests/lab/released "$1" tools) || return
+	for example in propose kv; do
+		# shellcheck disable=SC2046 # several words
+		cc -static -Wl,--no-warnings -I"$sources/include"{/uapi,} -o "$2/$example" \
+			"$tools/examples/$example.c" "$tools/lib/libpaxos.a" \
+			$(pkg-config --static --cflags --libs libnl-genl-3.0 libxxhash) || return
+	done
+}
+
+swaps_tools_with() { # release
+	local old new tools stage status=0
+	old=$(tests/lab/released "$1" module) && tools=$(tests/lab/released "$1" tools) &&
+		new=$(modules stock) && stage=$(mktemp -d) && mkdir -p "$stage"/build/{released,current} ||
+		return
+	# shellcheck disable=SC2046 # several words
+	cp tests/library/guest/{servers,client}.sh "$stage" &&
+		cp "$tools"/{paxosctl/paxosctl,redis/paxos.so} "$stage/build/released" &&
+		build_released_examples "$1" "$stage/build/released" &&
+		cp tests/selftests/bin/paxosctl userspace/redis/paxos.so tests/library/guest/build/kv \
+			"$stage/build/current" && cp tests/selftests/example "$stage/build/current/propose" &&
+		in_guest stock full 900 released-tools --virtual-time --append clearcpuid=erms \
+			--file "$stage:/library" --file "$old/paxos.ko:/library/build/released/" \
+			--file "$new/paxos.ko:/library/build/current/" $(tests/redis/guest/redis-files) ||
+		status=1
+	rm -rf "$stage"
 	return $status
 }
 
