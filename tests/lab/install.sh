@@ -3,7 +3,7 @@
 #
 # Install the Debian or Ubuntu packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|ci|kunit|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains]...
+#	install.sh [--list] [build|test|lab|check|ci|kunit|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains|ynl]...
 #
 # The default is build, test, lab, check, ci and kernels.  Missing packages are listed before they
 # are installed; with --list, nothing is installed.  On other distributions, it prints the whole list
@@ -33,7 +33,7 @@ declare -A packages=(
 	[ci]="git ccache linux-source flex bison bc lz4 libssl-dev
 		 sparse clang libclang-rt-dev llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
-		 xfsprogs btrfs-progs rsync"
+		 xfsprogs btrfs-progs rsync python3-pyroute2"
 
 	# make kunit: User-mode Linux
 	[kunit]="build-essential linux-source xz-utils flex bison bc git python3 rsync"
@@ -56,6 +56,9 @@ declare -A packages=(
 
 	# the part log/bench-hosts
 	[ssh]="openssh-client dropbear-bin"
+
+	# the part log/ynl
+	[ynl]="python3-jsonschema"
 
 	# the part packages/playbook
 	[ansible]="ansible-core openssh-client"

@@ -15,6 +15,7 @@
 #	kernel.sh kcsan		the same with kcsan-kernel.config, for KCSAN and gcov in modules
 #	kernel.sh clang		only headers: those of linux-source, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
+#	kernel.sh ynl		only tools/net/ynl and its schemas, from Debian's linux-source-6.12
 #	kernel.sh kunit		only a source tree, in which run-in-uml and system/built-in build
 #
 # A kernel's directory contains a file `env` for other scripts to source:
@@ -213,6 +214,15 @@ make_source() { # final
 		'*/scripts/const_structs.checkpatch' '*/Documentation/dev-tools/checkpatch.rst'
 }
 
+# The package is not installed, because its tarball would then replace that of linux-source.
+make_ynl() { # final
+	say "fetching linux-source-6.12"
+	unpack_packages amd64 "$work/root" linux-source-6.12
+	mkdir "$work/out"
+	tar -xf "$work"/root/usr/src/linux-source-6.12.tar.* -C "$work/out" --strip-components=1 \
+		linux-source-6.12/{MAINTAINERS,Documentation/netlink,tools/net/ynl}
+}
+
 # The largest groups of drivers are half of the source, and only their Kconfig files are needed.
 make_kunit() { # final
 	say "unpacking $tarball"
@@ -258,6 +268,8 @@ clang)
 source)
 	version=$(source_version)
 	cached "source-$version" make_source ;;
+ynl)
+	cached ynl-6.12 make_ynl ;;
 kunit)
 	version=$(source_version)
 	cached "kunit-tree-$version" make_kunit ;;

@@ -21,6 +21,10 @@ part ci recovery 100 - "Operator mistakes, claims, channels, health, hand-overs,
 part ci networks 70 - "Path MTUs, two networks, hung disks and repeated commands." \
 	in_guest stock full 1500 "mtu stalls admin networks" --virtual-time --file /usr/sbin/nft:/bin/
 part ci speed 40 - "A commit costs no more than the baseline allows." with_module stock tests/bench/run quick
+part ci pyroute2 15 - "pyroute2 gets the results of proposals, batches and barriers." \
+	with_module stock tests/acceptance/clients/run pyroute2
+part release ynl 40 docs,+ynl "So do Linux's ynl, the guide's commands and the C client that ynl generates." \
+	with_module stock tests/acceptance/clients/run ynl
 part release cluster-long 300 - "The cluster tests and the interfaces with higher counts." \
 	selftests stock "$(sized lab long)" "$(sized 2400 25000)" "$cluster_files $interface_files teardown"
 part release selftests-long 380 - "Floods, tampering, terminal screens, 1,000 proposers and hostile input." \

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Uses the client that ynl generates from the specification.
+ *
+ *	generated GROUP VALUE...	propose the values in one request, and then send a barrier
+ *
+ * Prints the slot of each result.
+ */
+#include <err.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <ynl.h>
+
+#include "paxos-user.h"
+
+static void print_slots(const struct paxos_result *result, unsigned int count)
+{
+	for (; count--; result++) {
+		if (result->error)
+			errx(1, "%s", result->message);
+		printf("%llu\n", result->slot);
+	}
+}
+
+int main(int argc, char **argv)
+{
+	struct paxos_proposal *proposals = calloc(argc, sizeof(*proposals));
+	struct paxos_propose_req *propose = paxos_propose_req_alloc();
+	struct paxos_barrier_req *barrier = paxos_barrier_req_alloc();
+	struct ynl_sock *socket = ynl_sock_create(&ynl_paxos_family, NULL);
+	struct paxos_propose_rsp *proposed;
+	struct paxos_barrier_rsp *confirmed;
+
+	if (!socket)
+		errx(1, "cannot open the family");
+	for (int i = 2; i < argc; i++) {
+		proposals[i - 2].value = argv[i];
+		proposals[i - 2]._present.value_len = strlen(argv[i]);
+	}
+	paxos_propose_req_set_group(propose, argv[1]);
+	__paxos_propose_req_set_proposal(propose, proposals, argc - 2);
+	proposed = paxos_propose(socket, propose);
+	if (!proposed)
+		errx(1, "%s", socket->err.msg);
+	print_slots(proposed->result, proposed->n_result);
+	paxos_barrier_req_set_group(barrier, argv[1]);
+	confirmed = paxos_barrier(socket, barrier);
+	if (!confirmed)
+		errx(1, "%s", socket->err.msg);
+	print_slots(confirmed->result, confirmed->n_result);
+	return 0;
+}
