@@ -459,16 +459,21 @@ static void test_current_readers(void)
 
 	node.mode = PAXOS_MODE_BASIC;
 	node.disk_size = 16 << 20;
-	node.disk_used = 12 << 20;
 	CASE("mode basic passes a barrier too", LEARN, 0, "a\n", .log = "a", .calls = "barrier ");
+	node.peer[0].voter = true;
+	node.peer[0].full = true;
+	CASE("but not at the cost of a full peer", LEARN, 4, "a\n" DOUBT("a journal is full*"),
+	     .log = "a", .calls = "");
+	node.room = PAXOS_ROOM_FULL;
+	node.disk_used = 11 << 20;
+	CASE("unless its own full journal limits that", LEARN, 0, "a\n", .log = "a");
 	node.disk_used++;
-	CASE("but not in the journal's reserve", LEARN, 4, "a\n" DOUBT("the journal is full*"),
+	CASE("it stops before the reserve", LEARN, 4, "a\n" DOUBT("a journal is full*"),
 	     .log = "a", .calls = "");
 	node.mode = PAXOS_MODE_MULTI;
 	CASE("where a leader's barrier needs no space", LEARN, 0, "a\n", .log = "a");
 
 	node.state = PAXOS_STATE_NO_QUORUM;
-	node.peer[0].voter = true;
 	CASE("a node that has just started waits for its peers", LEARN, 0, "a\n", .log = "a",
 	     .change_ms = 900, .next_state = PAXOS_STATE_OK, .calls = "barrier ");
 	CASE("but only for an election timeout", LEARN, 4, "a\n" DOUBT("no-quorum"), .log = "a",
