@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <paxos/version.h>
+
 #include "wire.h"
 
 #define DUMP_TRIES 10
@@ -123,6 +125,13 @@ int ipc_set_joining(struct ipc *ipc, const char *group, bool joining, uint16_t r
 	return -ENOMEM;
 }
 
+uint8_t ipc_copy_rule(const struct ipc_group_add *add, const struct ipc_status *status)
+{
+	if (add->copy_rule)
+		return add->copy_rule;
+	return status->version < PAXOS_VERSION_CODE_OF(0, 8, 0) ? IPC_COPY_ALLOW : IPC_COPY_REFUSE;
+}
+
 /* Newer settings are sent only if they differ from @running, because older modules refuse them. */
 int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
 		  const struct ipc_status *running)
@@ -133,8 +142,8 @@ int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
 	    nla_put_u8(message, PAXOS_A_PRIORITY, add->priority) ||
 	    (add->never_lead != running->never_lead &&
 	     nla_put_u8(message, PAXOS_A_NEVER_LEAD, add->never_lead)) ||
-	    (running->copy_rule &&
-	     nla_put_u8(message, PAXOS_A_KEEP_COPY, add->copy_rule != IPC_COPY_ALLOW))) {
+	    (ipc_copy_rule(add, running) != running->copy_rule &&
+	     nla_put_u8(message, PAXOS_A_KEEP_COPY, !running->keep_copy))) {
 		nlmsg_free(message);
 		return -ENOMEM;
 	}

@@ -361,8 +361,7 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->priority = ipc_u8(attr[PAXOS_STATUS_A_PRIORITY]);
 	status->never_lead = ipc_u8(attr[PAXOS_STATUS_A_NEVER_LEAD]);
 	status->keep_copy = ipc_u8(attr[PAXOS_STATUS_A_KEEP_COPY]);
-	if (attr[PAXOS_STATUS_A_KEEP_COPY])
-		status->copy_rule = status->keep_copy ? IPC_COPY_REFUSE : IPC_COPY_ALLOW;
+	status->copy_rule = status->keep_copy ? IPC_COPY_REFUSE : IPC_COPY_ALLOW;
 	nla_memcpy(status->profile, attr[PAXOS_STATUS_A_PROFILES], sizeof(status->profile));
 	status->single_copy = ipc_u64(attr[PAXOS_STATUS_A_SINGLE_COPY]);
 	status->disk_idle = ipc_u8(attr[PAXOS_STATUS_A_DISK_IDLE]);

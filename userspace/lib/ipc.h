@@ -282,7 +282,7 @@ struct ipc_status {
 	bool never_lead;
 	struct paxos_profile profile[PAXOS_PROFILES];	/* this node's first */
 	bool keep_copy;
-	uint8_t copy_rule;	/* the same as an enum ipc_copy_rule; 0: not reported */
+	uint8_t copy_rule;	/* the same as an enum ipc_copy_rule */
 	uint64_t single_copy;	/* too few hosts have this many slots before @first */
 	bool disk_idle;		/* the disk hangs, but the log has nothing to write */
 	bool untrimmed;		/* the journal is filling up, and nothing will free space */
@@ -300,6 +300,9 @@ struct ipc_status {
 	unsigned int unclaimed;
 	struct ipc_claim claim[PAXOS_CLAIMS_MAX + PAXOS_APPLICATIONS];
 };
+
+/* The rule that a reload of @add gives to the node with @status. */
+uint8_t ipc_copy_rule(const struct ipc_group_add *add, const struct ipc_status *status);
 
 int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_group *group);
 /* -EOPNOTSUPP if the module is too old for locks or for @kernel; otherwise another error. */

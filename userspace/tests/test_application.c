@@ -294,9 +294,22 @@ static void test_copies(void)
 
 	begin_tie_breaker("a tie-breaker beside one server");
 	three->claims = 0;
+	refuses("trim kv 60", "keeps slots that too few servers have");
 	group.reason_code = PAXOS_REASON_JOURNAL_SECOND_COPY;
 	prints("status kv", EXIT_DONE, "run the application on another host");
+
+	begin_tie_breaker("a raw log with a fixed leader");
+	group.never_lead = true;
+	three->never_lead = true;
+	two->claims = 0;
+	three->claims = 0;
+	allows("trim kv 60");
+	group.voters = 2;
+	group.peers = 1;
 	refuses("trim kv 60", "keeps slots that too few servers have");
+	group.disk_used = 26 << 20;
+	prints("status kv", EXIT_DONE, "add a server, or let that node lead");
+	prints("status kv", EXIT_DONE, "and reload it; then trim the log");
 
 	begin("the remaining server");
 	group.profile[1] = (struct paxos_profile) { .node = 3, .flags = PAXOS_PROFILE_KEEP_COPY };

@@ -49,6 +49,7 @@ static struct {
 	bool members_lag;		/* they do not have the other key yet */
 	struct ipc_keys member_keys;	/* as node 2 reports them */
 	uint32_t version;
+	uint8_t copy_rule;	/* 0: the one that the group was added with */
 	uint64_t retain;
 	uint8_t priority;
 	int refuse_retain;		/* negative errno */
@@ -114,6 +115,7 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 	address_parse("10.0.0.1:7400", &status->listen);
 	status->keys = kernel.keys;
 	status->version = kernel.version;
+	status->copy_rule = kernel.copy_rule ?: ipc_copy_rule(&kernel.add, status);
 	status->retain = kernel.retain;
 	status->locks = kernel.add.locks;
 	status->kernel = kernel.add.kernel;
@@ -597,6 +599,22 @@ static void test_priority(void)
 	holds(!code && !kernel.priority && kernel.retain == 5, code, "a reload removes a priority");
 }
 
+static void test_single_copy(void)
+{
+	int code;
+
+	memset(&kernel, 0, sizeof(kernel));
+	code = run(GROUP, false);
+	holds(!code && !kernel.add.copy_rule, code, "the module chooses the default of single-copy");
+	kernel.copy_rule = IPC_COPY_ALLOW;
+	kernel.version = PAXOS_VERSION_CODE_OF(0, 7, 0);
+	code = run(GROUP, true);
+	holds(!code && !strstr(printed, "single-copy"), code, "so a reload keeps that of 0.7.0");
+	kernel.version = PAXOS_VERSION_CODE;
+	code = run(GROUP, true);
+	holds(!code && strstr(printed, "single-copy is now refuse"), code, "and restores today's");
+}
+
 static void test_second_address(void)
 {
 	int code;
@@ -860,6 +878,7 @@ int main(void)
 	test_every_key_change();
 	test_rollback();
 	test_priority();
+	test_single_copy();
 	test_second_address();
 	test_old_module();
 	test_stay();

@@ -12,8 +12,8 @@ set_up() {
 		paxosctl format "$(disk_of $node)" --cluster "$uuid" --node $node --voters 1,2,3 \
 			--size $((node == 3 ? 16 : 96))M --force >/dev/null || return
 	done
-	start_node 1 3 && start_node 2 3 && options="--leader never" start_node 3 3 && is_well 3 &&
-		serve 1 2 && is OK ask 1 SET precious 42
+	start_node 1 3 && start_node 2 3 && options="--leader never --single-copy allow" start_node 3 3 &&
+		is_well 3 && serve 1 2 && is OK ask 1 SET precious 42
 }
 
 # 13 MB, which is more than the tie-breaker's journal takes.  The servers skip these values.

@@ -82,7 +82,8 @@ save() { # slot server...
 	done >/dev/null
 }
 
-start_tie_breaker() { options="--leader never $*" start_node 3 3; } # [option...]
+# The rule for the second copy would hide those that are tested here.  safeguards.sh tests it.
+start_tie_breaker() { options="--leader never --single-copy allow $*" start_node 3 3; } # [option...]
 
 set_up() { # [option of the tie-breaker...]
 	devices_up 3 && format_disks 3 && start_node 1 3 && start_node 2 3 &&

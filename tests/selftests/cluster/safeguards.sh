@@ -205,9 +205,8 @@ a_reload_allows_it() {
 		px 3 up --reload "$(conf 3)" && comes_true 5 values 1 1
 }
 
-# A node of version 0.7.0 also runs with allow, although its file does not say so.
 a_reload_restores_the_default() {
-	sed -i /single-copy/d "$(conf 3)" && px 3 --idempotent up "$(conf 3)" && is false field 3 keep_copy &&
+	sed -i /single-copy/d "$(conf 3)" && is false field 3 keep_copy &&
 		px 3 up --reload "$(conf 3)" && is true field 3 keep_copy
 }
 

@@ -698,7 +698,6 @@ struct ipc_group_add conf_with_defaults(const struct conf *conf)
 		memcpy((char *)&add + row->offset, (char *)&conf->add + row->offset, row->size);
 	add.mode = add.mode ?: PAXOS_MODE_MULTI;
 	add.learn = add.learn ?: PAXOS_LEARN_LEADER;
-	add.copy_rule = add.copy_rule ?: IPC_COPY_REFUSE;
 	add.heartbeat_ms = conf_heartbeat_ms(conf);
 	add.election_ms = conf_election_ms(conf);
 	return add;

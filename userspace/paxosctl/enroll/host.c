@@ -89,12 +89,12 @@ int host_run(const struct args *args, int least, int most, int (*run)(struct hos
 int host_set(struct host *host, int setting, const char *text)
 {
 	char before[4 * PATH_MAX], after[4 * PATH_MAX];
-	struct ipc_group_add *add = &host->conf.add, old = conf_with_defaults(&host->conf);
+	struct ipc_group_add *add = &host->conf.add;
 	struct value value;
 
 	if (!text)
 		return EXIT_DONE;
-	setting_text(setting, &old, before, sizeof(before));
+	setting_text(setting, add, before, sizeof(before));
 	if (!value_parse(&value, &group_settings[setting], text, add))
 		return fail(EXIT_USAGE, "%s %s", setting_key(setting), value.problem);
 	if (strcmp(before, setting_text(setting, add, after, sizeof(after))))

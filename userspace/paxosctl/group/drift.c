@@ -51,7 +51,6 @@ static struct ipc_group_add running_settings(const struct ipc_status *status,
 	/* Older modules do not report these. */
 	add.mode = add.mode ?: PAXOS_MODE_MULTI;
 	add.learn = add.learn ?: PAXOS_LEARN_LEADER;
-	add.copy_rule = add.copy_rule ?: file->copy_rule;
 	add.heartbeat_ms = add.heartbeat_ms ?: file->heartbeat_ms;
 	add.election_ms = add.election_ms ?: file->election_ms;
 	return add;
@@ -66,6 +65,7 @@ static void compare_settings(struct drift *drift, enum setting_change change)
 	char a[4 * DRIFT_VALUE_MAX], b[4 * DRIFT_VALUE_MAX];	/* paths may be escaped */
 	struct difference *new;
 
+	file.copy_rule = ipc_copy_rule(&file, &drift->status);
 	for (int i = 0; setting_key(i); i++) {
 		if (!group_settings[i].running || group_settings[i].change != change)
 			continue;
@@ -75,7 +75,6 @@ static void compare_settings(struct drift *drift, enum setting_change change)
 			continue;
 		new = append(drift, live ? DIFFERENCE_LIVE : DIFFERENCE_FIXED, setting_key(i),
 			     drift->conf->line[i], a, b);
-		new->unstated = i == SETTING(copy_rule) && !drift->conf->add.copy_rule;
 		if (!live)
 			snprintf(new->obstacle, sizeof(new->obstacle), change == CHANGE_FORMAT ?
 				 "it was fixed when the disk was formatted" : NEEDS_RESTART);
@@ -244,7 +243,7 @@ int drift_refuse(const struct drift *drift, bool (*selects)(const struct differe
 /* The file need not list every member, and may list nodes that have been removed. */
 static bool contradicts(const struct difference *difference)
 {
-	return (difference->kind != DIFFERENCE_PEER && !difference->unstated) ||
+	return difference->kind != DIFFERENCE_PEER ||
 	       (settings.idempotent && difference->member && difference->after.family);
 }
 

@@ -22,7 +22,6 @@ struct difference {
 	unsigned int line;			/* 0: the file does not set it */
 	char file[DRIFT_VALUE_MAX];
 	char running[DRIFT_VALUE_MAX];
-	bool unstated;				/* the file leaves it to the module's default */
 	char obstacle[REKEY_OBSTACLE_MAX];	/* why a reload cannot apply it; or empty */
 	uint16_t node;				/* of a DIFFERENCE_PEER, as is the rest */
 	union address before, after;		/* family 0: none */

@@ -27,24 +27,34 @@ static bool is_server(const struct ipc_status *status, const struct ipc_peer *pe
 		      has_application_claim(status->claim, status->claims);
 }
 
-/* A server is absent, and the others are too few for the copies that a slot needs. */
-static bool lacks_servers(const struct ipc_status *status)
+enum shortage {
+	SERVERS_SUFFICE,
+	SERVER_ABSENT,		/* and the others are too few for the copies that a slot needs */
+	SERVER_ALONE,
+};
+
+static enum shortage find_shortage(const struct ipc_status *status)
 {
-	unsigned int present = status->voter && is_server(status, NULL);
-	bool absent = false;
+	unsigned int present = status->voter && is_server(status, NULL), absent = 0;
 
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
 		if (!at->voter || !is_server(status, at))
 			continue;
 		present += at->can_vote || at->full;
-		absent |= !at->can_vote && !at->full;
+		absent += !at->can_vote && !at->full;
 	}
-	return absent && 2 * present < status->voters && !log_is_reserved(status);
+	if (log_is_reserved(status))
+		return SERVERS_SUFFICE;
+	if (absent)
+		return 2 * present < status->voters ? SERVER_ABSENT : SERVERS_SUFFICE;
+	/* Among three or more voters of a raw log, leader = never may only fix the leader. */
+	return present == 1 && (has_application(status) || status->voters == 2) ? SERVER_ALONE :
+										  SERVERS_SUFFICE;
 }
 
 struct keeper copies_keeper(const struct ipc_status *status)
 {
-	bool lacks = lacks_servers(status);
+	bool lacks = find_shortage(status) != SERVERS_SUFFICE;
 
 	if (status->reason_code == PAXOS_REASON_JOURNAL_SECOND_COPY ||
 	    (lacks && status->keep_copy && status->voter && !is_server(status, NULL)))
@@ -65,12 +75,13 @@ static void say_ways_on(json_t *list, const struct ipc_status *status, const str
 {
 	say(list, "the journal of node %u keeps the values that too few servers have, and %s: %s",
 	    keeper->node, keeper->full ? "is full" : "commits stop when it is full",
-	    lacks_servers(status) ? "bring back or replace the missing server" :
-	    has_application(status) ? "run the application on another host" : "add a server");
+	    find_shortage(status) == SERVER_ABSENT ? "bring back or replace the missing server" :
+	    has_application(status) ? "run the application on another host" :
+				      "add a server, or let that node lead");
 	say(list, "%s, enlarge the journal of node %u: see journal-second-copy in troubleshooting.md",
 	    keeper->full ? "before you change the members" : "to gain time", keeper->node);
-	say(list, "only to accept that values are lost with the running servers, set single-copy = allow on node %u and reload it",
-	    keeper->node);
+	say(list, "only to accept that values are lost with the running servers, set single-copy = allow on node %u and reload it%s",
+	    keeper->node, has_application(status) || status->retain ? "" : "; then trim the log");
 }
 
 bool copies_advise(json_t *list, const struct ipc_status *status)
@@ -82,8 +93,9 @@ bool copies_advise(json_t *list, const struct ipc_status *status)
 		say_ways_on(list, status, &keeper);
 		return keeper.own;
 	}
-	if (!status->single_copy && (!lacks_servers(status) || is_server(status, NULL) ||
-				     !journal_fills(status) || journal_full(status)))
+	if (!status->single_copy &&
+	    (find_shortage(status) != SERVER_ABSENT || is_server(status, NULL) ||
+	     !journal_fills(status) || journal_full(status)))
 		return false;
 	say(list, "bring back or replace the missing server, and back up a running one: acknowledged values that this node trims are lost if the running servers are lost");
 	return !journal_full(status);
