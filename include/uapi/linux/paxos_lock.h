@@ -215,7 +215,8 @@ struct paxos_lock_table {
 /*
  * Undo PAXOS_LOCK_ATTACH, if it was done.  Waits up to two seconds for this node's releases to be
  * chosen.  Needs CAP_NET_ADMIN.  ENOENT: no such group; EBUSY: this node has holders, waiters or
- * notes, or another call has detached the group meanwhile.
+ * notes, or another call has detached the group meanwhile.  A lock that only lingers does not
+ * count; see PAXOS_LOCK_LINGER.
  */
 #define PAXOS_LOCK_DETACH	_IOW(PAXOS_LOCK_IOCTL, 0x81, struct paxos_lock_group)
 
@@ -259,8 +260,9 @@ struct paxos_lock_table {
 
 /*
  * Delay the release of this descriptor's lock until that many milliseconds from now, even if its
- * processes are gone.  The delay ends early if the lease expires or the group is detached.  ENOENT:
- * the descriptor holds no lock; ERANGE: the time exceeds PAXOS_LOCK_TIME_MAX_MS.
+ * processes are gone.  Each call replaces that time.  The delay ends early if the lease expires.
+ * If the group is detached meanwhile, the lock stays in the table until it is evicted.  ENOENT: the
+ * descriptor holds no lock.
  */
 #define PAXOS_LOCK_LINGER	_IOW(PAXOS_LOCK_IOCTL, 0x87, __u32)
 

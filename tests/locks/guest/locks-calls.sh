@@ -59,7 +59,7 @@ restart_without_quorum() { is ok at 1 lockcalls attach && stop_node 1 && start_n
 begin_locks "ioctls"
 quick_scenario "invalid arguments fail with the documented errors" raw 1 lockcalls arguments
 quick_scenario "a fence deletes its tun device even if nothing is left to kill" device_is_deleted
-ci_scenario "a release is final, and a detach ends a lingering lock" raw 1 lockcalls endings
+ci_scenario "a release is final, and a detach leaves a lingering lock in the table" raw 1 lockcalls endings
 quick_scenario "random calls do no harm" fuzzing
 quick_scenario "a close races with the grant" close_races_grant 2
 scenario "the same on three nodes at once" close_races_grant "1 2 3"

@@ -255,9 +255,26 @@ minimum_survives_sigterm() {
 		holds "$(recorded b first) - $(recorded a first) >= 19500"
 }
 
-minimum_does_not_block_a_stop() {
-	serve 1 a --min-hold 1000 -- true && exits a 0 && kill "$(pid_of a paxos-keeper)" && sleep 1 &&
-		has_requests 2 1 && restart_node 1 && has_requests 2 0
+# With KillMode=mixed, systemd kills the keeper.  A restart of the node leaves the lock to be evicted.
+minimum_survives() { # command...
+	local began
+	lead 3 && began=$(now_ms) && in_cgroup a cron_job 1 && kill_job a && "$@" &&
+		sleep $((25 - ($(now_ms) - began) / 1000)) && in_cgroup b cron_job 2 && is 1 cat ran &&
+		comes_true 20 has_requests 2 0
+}
+
+all_nodes_restart() {
+	stop_node 1 && stop_node 2 && stop_node 3 && start_cluster 3 && is_current 1 && is_current 2
+}
+
+# Only a restart of its node frees such a lock.
+minimum_exceeds_an_hour() {
+	serve 1 a --min-hold 7200 -- true && exits a 0 && kill_job a && sleep 3700 &&
+		refuses 1 '' lock 2 -n kv x -- true && restart_node 1
+}
+
+move_ends_the_minimum() {
+	services 2 --movable --min-hold 20 && moves_within 500 b a px 3 move kv x 2
 }
 
 minimum_survives_the_fence() {
@@ -508,7 +525,10 @@ scenario "a unit's stop also ends a process that has left the unit" stop_leaves_
 scenario "a process that has left the cgroup is stopped too" escaped_process_is_stopped
 scenario "leftover processes are reported, or ended by --kill-rest" leftovers
 scenario "--min-hold outlasts a SIGTERM to the keeper" minimum_survives_sigterm
-scenario "but does not keep the node from stopping" minimum_does_not_block_a_stop
+quick_scenario "also a SIGKILL, and a restart of the node" minimum_survives restart_node 1
+scenario "also a restart of all nodes" minimum_survives all_nodes_restart
+scenario "the kernel keeps the lock for more than an hour" minimum_exceeds_an_hour
+quick_scenario "a move ends --min-hold" move_ends_the_minimum
 scenario "it also outlasts the kill of a leftover process" minimum_survives_the_fence
 quick_scenario "the fence kills the command of a stopped keeper" counts fenced 1 stopped_keeper
 scenario "a waiter with a stopped keeper does not keep the lock" keeper_stopped_before_the_grant

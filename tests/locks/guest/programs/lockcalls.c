@@ -238,7 +238,6 @@ static void check_note(const struct paxos_lock_acquire *held)
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger without a request");
 	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed without a request");
 	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &note), "post");
-	expect(-ERANGE, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger too long");
 	expect(-ERANGE, lockdev_call(device, PAXOS_LOCK_FEED, &ms), "feed too long");
 	expect(-ERANGE, lockdev_call(device, PAXOS_LOCK_FEED, &(unsigned int) { 0 }), "feed 0");
 	expect(-EFAULT, lockdev_call(device, PAXOS_LOCK_LINGER, guard_page() - 1), "truncated time");
@@ -425,7 +424,7 @@ static int check_endings(int cgroup)
 	move_to(cgroup, 0);
 	hold = must(request_x(device, cgroup), "acquire");
 	await_state(device, PAXOS_LOCK_HELD);
-	expect(0, call_with(device, PAXOS_LOCK_LINGER, PAXOS_LOCK_TIME_MAX_MS), "linger");
+	expect(0, call_with(device, PAXOS_LOCK_LINGER, ~0U), "linger for the longest time");
 	move_to(AT_FDCWD, 0);
 	close(hold);
 	await_state(device, PAXOS_LOCK_RELEASED);
@@ -435,6 +434,7 @@ static int check_endings(int cgroup)
 	expect(1, lockdev_table(other).count, "count while the lock lingers");
 	expect(0, lockdev_group_call(other, PAXOS_LOCK_DETACH, LOCKDEV_GROUP), "detach");
 	expect(POLLIN, events(other), "poll after the detach");
+	expect(1, lockdev_table(other).count, "count after the detach");
 	expect(PAXOS_LOCK_STOPPED, lockdev_table(other).health, "health after the detach");
 	expect(-ESHUTDOWN, request_x(other, cgroup), "request after the detach");
 	expect(hold, dup(other), "lowest free descriptor");
