@@ -146,8 +146,13 @@ static void test_options(void)
 	tap_ok(gives(&parser, "g a -c exit", 0, "") && !strcmp(request.argv[1], "-c") &&
 	       !strcmp(request.program, "/bin/sh") && !request.argv[3], "-c runs a shell");
 	tap_ok(gives(&parser, "g a --stop-timeout 120 -- sh", 0, "") && request.movable &&
-	       request.stop_timeout_ms == 120000 && request.lease_ms == 5000,
-	       "the time for a planned stop is not part of the lease");
+	       request.stop_timeout_ms == 120000 && request.move_timeout_ms == 120000 &&
+	       request.lease_ms == 5000, "the time for a planned stop is not part of the lease");
+	tap_ok(gives(&parser, "g a -- sh", 0, "") && request.move_timeout_ms == 90000 &&
+	       request.stop_timeout_ms == 5000, "a move allows 90 s, and leftovers get 5 s");
+	tap_ok(gives(&parser, "g a --grace 2 -- sh", 0, "") && request.move_timeout_ms == 90000 &&
+	       gives(&parser, "g a --grace 100 -- sh", 0, "") && request.move_timeout_ms == 100000,
+	       "--grace can only lengthen the time for a move");
 	tap_ok(gives(&parser, "g a -- ./systemctl start nginx", 127, "hands the work to a daemon"),
 	       "systemctl start gets a warning");
 	tap_ok(gives(&parser, "g a -- ./systemd-run --scope sh", 127, "cannot run") &&

@@ -210,7 +210,7 @@ grace_survives_an_election() {
 }
 
 stubborn_command_is_killed() {
-	services 2 --movable --grace 2 -- "${stubborn[@]}" && moves_within 2500 b a px 3 move kv x 2 &&
+	services 2 --stop-timeout 2 -- "${stubborn[@]}" && moves_within 2500 b a px 3 move kv x 2 &&
 		holds "$(recorded b first) - $(recorded a first) >= 2000" && is 1 grep -c '' a.term
 }
 
@@ -267,14 +267,15 @@ all_nodes_restart() {
 	stop_node 1 && stop_node 2 && stop_node 3 && start_cluster 3 && is_current 1 && is_current 2
 }
 
-# Only a restart of its node frees such a lock.
-minimum_exceeds_an_hour() {
-	serve 1 a --min-hold 7200 -- true && exits a 0 && kill_job a && sleep 3700 &&
-		refuses 1 '' lock 2 -n kv x -- true && restart_node 1
+# As the guide advises for a mistaken hold.
+long_minimum_is_ended() {
+	serve 1 a --min-hold 7200 -- true && exits a 0 && kill_job a && sleep "$takeover" &&
+		refuses 1 '' lock 2 -n kv x -- true && restart_node 1 && lock 2 -w "$takeover" kv x -- true
 }
 
 move_ends_the_minimum() {
-	services 2 --movable --min-hold 20 && moves_within 500 b a px 3 move kv x 2
+	serve 1 a --movable --min-hold 20 && starts a && serve 2 b --movable &&
+		eventually has_requests 1 2 && moves_within 500 b a px 3 move kv x 2
 }
 
 minimum_survives_the_fence() {
@@ -324,12 +325,14 @@ keeper_in_state_d() {
 		lacks '10\.9\.0\.100' at 1 ip address
 }
 
-# Needs 12 s to save its data, which is more than twice the lease.
-database=(sh -c 'trap "sleep 12; touch $JOB.saved; exit" TERM; witness once $JOB; sleep 1000 & wait')
+# Its worker needs $saving seconds to save its data, and outlives the first process.
+database=(sh -c '(trap "sleep ${saving:-12}; touch $JOB.saved; exit" TERM; witness once $JOB
+	sleep 1000 & wait) & wait')
 
-planned_stop() { # command...
-	services 2 --stop-timeout 120 -- "${database[@]}" && counts fenced 0 "$@" && follows b a &&
-		test -e a.saved && exits a 75
+planned_stop() { # seconds to save, options, command...
+	# shellcheck disable=SC2086 # several words
+	saving=$1 services 2 $2 -- "${database[@]}" && counts fenced 0 "${@:3}" && follows b a &&
+		test -e a.saved && exits a 75 && lacks 'still hold' cat a.log
 }
 
 failure_does_not_wait() { # command...
@@ -364,7 +367,7 @@ move_to_a_dead_host() {
 
 target_leaves_during_a_move() {
 	local mover
-	services 2 --movable --grace 5 -- "${stubborn[@]}" || return
+	services 2 --stop-timeout 5 -- "${stubborn[@]}" || return
 	refuses 2 'node 1 had already begun to give up lock x' px 3 move kv x 2 &
 	mover=$!
 	eventually test -e a.term && sleep 1 && standby 2 on && wait $mover && exits a 75 && waits b
@@ -517,7 +520,7 @@ scenario "the guard works if standard error is closed" stderr_is_closed
 scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline
 scenario "the kernel still kills a command that ignores it" grace_keeps_the_kill
 scenario "an election causes no SIGTERM" grace_survives_an_election
-scenario "a command that ignores SIGTERM is killed after the grace period" \
+scenario "a command that ignores SIGTERM is killed after --stop-timeout" \
 	counts fenced 1 stubborn_command_is_killed
 quick_scenario "failed checks do not cut short a unit's stop" slow_stop terminate_unit -F
 scenario "the same after a SIGTERM to the wrapper" slow_stop terminate_wrapper --kill-rest
@@ -527,7 +530,7 @@ scenario "leftover processes are reported, or ended by --kill-rest" leftovers
 scenario "--min-hold outlasts a SIGTERM to the keeper" minimum_survives_sigterm
 quick_scenario "also a SIGKILL, and a restart of the node" minimum_survives restart_node 1
 scenario "also a restart of all nodes" minimum_survives all_nodes_restart
-scenario "the kernel keeps the lock for more than an hour" minimum_exceeds_an_hour
+scenario "a hold of hours outlasts its keeper, and a restart of the node ends it" long_minimum_is_ended
 quick_scenario "a move ends --min-hold" move_ends_the_minimum
 scenario "it also outlasts the kill of a leftover process" minimum_survives_the_fence
 quick_scenario "the fence kills the command of a stopped keeper" counts fenced 1 stopped_keeper
@@ -535,8 +538,12 @@ scenario "a waiter with a stopped keeper does not keep the lock" keeper_stopped_
 scenario "a worker that outlives the keeper and the guard is killed" only_a_worker_survives
 scenario "a holder on a hung disk loses its address, and is overdue" hung_data_disk
 needs freezer scenario "a keeper in state D does not keep the address" keeper_in_state_d
-scenario "--stop-timeout applies to a move" planned_stop px 3 -t 60 move kv x 2
-scenario "and to standby" planned_stop standby 1 on
+quick_scenario "a move waits for a daemon that needs 85 s to stop" \
+	planned_stop 85 '--movable --kill-rest' px 3 move kv x 2
+scenario "so does standby" planned_stop 85 --movable standby 1 on
+quick_scenario "--grace does not shorten that time" planned_stop 8 '--movable --grace 1' standby 1 on
+scenario "--stop-timeout applies to a move" planned_stop 110 '--stop-timeout 120' px 3 -t 130 move kv x 2
+scenario "and to standby" planned_stop 110 '--stop-timeout 120' standby 1 on -t 130
 scenario "but not to a partition" failure_does_not_wait cut_off 1
 scenario "nor to a failed check" failure_does_not_wait script a.check false
 quick_scenario "a lock moves to the chosen host, and does not fail back" moves_past_a_waiter

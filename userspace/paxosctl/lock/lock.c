@@ -81,8 +81,8 @@ static bool leaves_processes(const struct lock_attempt *attempt)
 	bool gone;
 
 	if (request->kill_rest || report->stopped)
-		wait_ms = MAX(request->stop_timeout_ms, lock_stop_ms(request)) +
-			  STOP_LEFTOVER_MS + request->margin_ms;
+		wait_ms = MAX(report->stopped ? request->move_timeout_ms : request->stop_timeout_ms,
+			      lock_stop_ms(request)) + STOP_LEFTOVER_MS + request->margin_ms;
 	gone = stop_await(&stop, now_us() + wait_ms * 1000);
 	if (request->kill_rest && report->stopping && !report->stopped)
 		warning("--kill-rest has stopped processes that the command left behind");

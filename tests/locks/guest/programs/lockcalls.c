@@ -419,10 +419,12 @@ static void check_fed_waiter(int cgroup)
 static int check_endings(int cgroup)
 {
 	int hold, device = lockdev_select(), other = lockdev_select();
+	/* The lease is short, because the next test has to wait for the eviction. */
+	struct paxos_lock_acquire request = lockdev_request(device, cgroup, "x");
 
 	check_fed_waiter(cgroup);
 	move_to(cgroup, 0);
-	hold = must(request_x(device, cgroup), "acquire");
+	hold = must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "acquire");
 	await_state(device, PAXOS_LOCK_HELD);
 	expect(0, call_with(device, PAXOS_LOCK_LINGER, ~0U), "linger for the longest time");
 	move_to(AT_FDCWD, 0);
