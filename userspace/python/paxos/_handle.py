@@ -101,6 +101,8 @@ class Handle:
         self.stop_was_raised = False
 
         _check_arguments(group, machine, directory, timeout)
+        if machine is not None:
+            _check_unused(machine, directory)
         self._simulation = simulated.get(group)
         self._lib = self._simulation.lib if self._simulation else _library.load()
         number = next(_numbers)
@@ -130,7 +132,7 @@ class Handle:
             self.close()
             raise error
         if machine is not None and self._disk is None:
-            _note_use(machine, directory)
+            _used[id(machine)] = machine
         if self._simulation:
             self._simulation.opened(number, self)
 
@@ -146,6 +148,9 @@ class Handle:
     @property
     def idle(self) -> bool:
         return not (self._pending or self._waiting)
+
+    def runs(self, machine: StateMachine[Any]) -> bool:
+        return self._machine is machine and not self.closed
 
     def disown(self) -> None:
         """Stop a forked child's copy, without touching anything that the parent uses."""
@@ -489,14 +494,15 @@ def _check_arguments(group: str, machine: StateMachine[Any] | None, directory: P
         check_method(machine, name)
 
 
-def _note_use(machine: StateMachine[Any], directory: Path | None) -> None:
-    """Only a directory can undo the earlier values. The program may have done that itself."""
-    if id(machine) in _used and (directory is None or not os.listdir(directory)):
-        import logging
-        logging.getLogger("paxos").warning(
-            "this %s had another replica, so values are applied twice unless its state was "
-            "emptied: give each replica a new state machine", type(machine).__name__)
-    _used[id(machine)] = machine
+def _check_unused(machine: StateMachine[Any], directory: Path | None) -> None:
+    """Only a saved state can undo the values of another replica, which must be closed."""
+    if id(machine) not in _used:
+        return
+    saved = directory is not None and any(os.path.exists(os.path.join(os.fsdecode(directory), name))
+                                          for name in ("initial", "snapshot"))
+    if not saved or any(one.runs(machine) for one in list(_handles.values())):
+        raise ValueError(f"this {type(machine).__name__} had another replica, and would get its "
+                         "values twice: give each replica a new state machine")
 
 
 def _disown_all() -> None:
