@@ -24,6 +24,7 @@ extern "C" {
 #define PAXOS_SAVE_LATER	1		/* returned by a callback: paxos_saved() follows */
 
 #define PAXOS_VERIFY_STORAGE	1		/* a flag: compare digests before serving */
+#define PAXOS_DOUBT_STORAGE	2		/* with it: serve only if another host agrees */
 
 struct paxos;
 
@@ -73,7 +74,8 @@ struct paxos_options {
 	 * whose states are equal.  Returns 0 or a negative errno.  "paxosctl compare" calls for it.
 	 * With PAXOS_VERIFY_STORAGE and sync(), the hosts are also compared before this one serves
 	 * a state that it has found in its storage or has restored.  If no other host answers, the
-	 * state is served unverified.
+	 * state is served unverified.  A program whose storage has failed a check of its own adds
+	 * PAXOS_DOUBT_STORAGE.  The handle then waits for a host with the same digest.
 	 */
 	int (*digest)(void *user, uint64_t *digest);
 
@@ -89,7 +91,7 @@ struct paxos_options {
 	/* Instead of restore(): may read, change or rename @path, or return PAXOS_SAVE_LATER. */
 	int (*restore_path)(void *user, const char *path);
 
-	uint64_t flags;		/* 0 or PAXOS_VERIFY_STORAGE */
+	uint64_t flags;		/* PAXOS_VERIFY_STORAGE, PAXOS_DOUBT_STORAGE */
 };
 
 struct paxos_info {

@@ -105,16 +105,6 @@ def check_integrity(db: sqlite3.Connection, table: str | None = None) -> set[str
     return stale
 
 
-def is_plain(db: sqlite3.Connection, index: str, version: int) -> bool:
-    """Damage is the usual cause if such an index is stale. For quotes, see Version3.execute()."""
-    return not db.execute(
-        """SELECT 1 FROM sqlite_schema s, pragma_index_list(s.tbl_name) l, pragma_index_info(s.name) i
-           LEFT JOIN pragma_table_xinfo(s.tbl_name) c ON c.cid = i.cid
-           WHERE s.name = :index AND l.name = :index AND (l.partial OR i.cid < 0 OR c.hidden
-               OR c.dflt_value IS NOT NULL OR (:version < 3 AND instr(s.sql, '"')))""",
-        {"index": index, "version": version}).fetchall()
-
-
 def check_snapshot(path: str) -> set[str]:
     with closing(connect(path, "ro&immutable=1")) as db:    # creates no -wal file
         return check_integrity(db)
@@ -191,11 +181,11 @@ class Database(paxos.DiskStateMachine[str]):
                 db.executescript(SCHEMA)
             self.file = os.stat(path)
             self.use(open_writer(path))
-            for index in sorted(self.stale):
-                if is_plain(db, index, self.writer.version):
-                    raise Damaged(f"the index {index} does not match its table")
-                print(f"database: the index {index} is stale, so this host's rows could be wrong",
-                      file=sys.stderr)
+        # A lost write and a fault of SQLite look alike. Only another host can tell them apart.
+        self.doubted = bool(self.stale)
+        for index in sorted(self.stale):
+            print(f"database: the index {index} is stale, so another host must confirm the rows:"
+                  ' see "A stale index" in python.md', file=sys.stderr)
 
     @contextmanager
     def intact(self, use: bytes | None = None) -> Iterator[None]:
@@ -400,6 +390,9 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
 
     async def reindex() -> None:
         """A stale index affects writes, so all hosts must rebuild it at the same slot."""
+        if database.doubted:
+            await replica.read()        # succeeds only when the rows are confirmed
+            database.doubted = False
         async with reindexing:
             for index in sorted(database.stale):
                 request = {"client": f"reindex {os.urandom(8).hex()}", "sequence": 1,
@@ -448,7 +441,8 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
                 writer.write(b'{"error": "the request is longer than 15 MiB"}\n')
 
     def open_replica() -> paxos.aio.Replica[str]:
-        return paxos.aio.Replica(group, database, directory, verify_storage=True)
+        return paxos.aio.Replica(group, database, directory, verify_storage=True,
+                                 doubt_storage=database.doubted)
 
     database, reindexing, loop = Database(file), asyncio.Lock(), asyncio.get_running_loop()
     with exclusive(file), ExitStack() as stack:

@@ -435,8 +435,10 @@ CASE(verify_calls_no_digest_for_a_program_that_did_not_ask)
 	catch_up(b);
 	expect(a->digested + b->digested, 0);
 	host_close(b);
-	b->flags = 2;
+	b->flags = 4;
 	expect(host_open(b), -E2BIG);
+	b->flags = PAXOS_DOUBT_STORAGE;
+	expect(host_open(b), -EINVAL);
 	b->flags = PAXOS_VERIFY_STORAGE;
 	b->digests = false;
 	expect(host_open(b), -EINVAL);
@@ -472,4 +474,112 @@ CASE(verify_an_outvoted_state_is_not_sent)
 	expect(c->restores, 0);
 	start(b);
 	catch_up(c);
+}
+
+static void restart_in_doubt(struct host *host, uint64_t damage)
+{
+	host_close(host);
+	host->flags |= PAXOS_DOUBT_STORAGE;
+	host->storage.damage = damage;
+	expect(host_open(host), 0);
+}
+
+static void stays_in_quarantine(struct host *host)
+{
+	expect(finish(host_read(host)), -EHOSTUNREACH);
+	world_run(30 * SECOND);
+	require(!host->error && !host_info(host).ready && reason_has(host, "host to confirm it"));
+}
+
+CASE(doubt_hosts_that_are_all_in_doubt_confirm_each_other)
+{
+	close_three_servers();
+	restart_in_doubt(a, 0);
+	stays_in_quarantine(a);
+	restart_in_doubt(b, 0);
+	restart_in_doubt(c, 0);
+	world_run(3 * SECOND);
+	require(host_info(a).ready && host_info(b).ready && host_info(c).ready);
+	compare();
+	expect(node_of(a)->report.report.digest_slot, group.chosen);
+}
+
+CASE(doubt_hosts_that_differ_wait_for_a_third)
+{
+	close_three_servers();
+	restart_in_doubt(a, 0);
+	restart_in_doubt(b, 1);
+	stays_in_quarantine(a);
+	stays_in_quarantine(b);
+	start(c);
+	await(host_info(a).ready && b->error);
+	require(b->error == -EILSEQ && !c->error);
+}
+
+/* Their reports have no digest that a host of any version could count. */
+CASE(doubt_two_hosts_do_not_outvote_one_that_started_alone)
+{
+	close_three_servers();
+	start(a);
+	restart_in_doubt(b, 1);
+	restart_in_doubt(c, 2);
+	await(b->error && c->error);
+	require(!node_of(b)->report.report.digest_slot && !node_of(c)->report.report.digest_slot);
+	world_run(15 * SECOND);
+	expect(finish(host_submit(a, 100)), 0);
+}
+
+CASE(doubt_does_not_win_a_tie_with_a_refused_host)
+{
+	start_servers(3, true);
+	restart_damaged(b);
+	await(b->error);
+	/* The hung host keeps the refused one waiting, so that it answers. */
+	c->stalled_us = UINT64_MAX;
+	restart_damaged(b);
+	restart_in_doubt(a, 0);
+	await(a->error || host_info(a).ready);
+	expect(a->error, -EILSEQ);
+}
+
+CASE(doubt_is_not_ended_by_a_hung_peer_or_by_one_without_a_digest)
+{
+	start_servers(2, true);
+	compare();
+	b->stalled_us = UINT64_MAX;
+	restart_in_doubt(a, 0);
+	stays_in_quarantine(a);
+	host_close(b);
+	b->stalled_us = 0;
+	b->digests = false;
+	b->flags = 0;
+	start(b);
+	a->digested = 0;
+	stays_in_quarantine(a);
+	require(a->digested <= 6);
+}
+
+/* A blank host that fetched the snapshot would confirm it. */
+CASE(doubt_saves_no_snapshot_even_without_a_quorum)
+{
+	close_three_servers();
+	node_stop(node_of(b));
+	node_stop(node_of(c));
+	restart_in_doubt(a, 1);
+	a->saves = 0;
+	expect(finish(host_snapshot(a)), -EHOSTUNREACH);
+	expect(a->saves, 0);
+}
+
+CASE(doubt_sends_no_snapshot_to_a_blank_host)
+{
+	start_servers(3, true);
+	make_blank(b);
+	write_bytes_through(a, 2 * CAPACITY);
+	host_close(c);
+	restart_in_doubt(a, 1);
+	node_start(node_of(b), 0);
+	expect(host_open(b), 0);
+	world_run(30 * SECOND);
+	require(!b->restores && !host_info(a).ready);
 }

@@ -336,8 +336,7 @@ async def a_disk_that_is_full_before_the_limit_gives_the_same_reply():
     assert len(replies) == 1 and "at most 2 MiB" in replies.pop()
 
 
-# An index on a column with a default can be stale without damage, so a start rebuilds it.
-TABLE = "CREATE TABLE t(n DEFAULT 0, m)"
+TABLE = "CREATE TABLE t(n, m)"
 
 
 async def damage(hosts, node, name, lost_write, schema=(TABLE, "CREATE INDEX i ON t(n)")):
@@ -406,28 +405,95 @@ async def a_damaged_database_does_not_start_and_is_rebuilt():
         equal(await hosts.read("SELECT m FROM t WHERE n = 1"), [[2]])
 
 
-@case
-async def a_lost_write_under_a_plain_index_stops_only_its_host_at_a_start():
-    layouts = (["CREATE TABLE t(n UNIQUE, m DEFAULT 0)"],
-               ["CREATE TABLE t(n PRIMARY KEY, m) WITHOUT ROWID", "CREATE INDEX i ON t(m)"],
-               [TABLE, "CREATE INDEX i ON t(n)", 'CREATE INDEX j ON "t"("m")'])
-    for schema, order in itertools.product(layouts, [(1, 2), (2, 1)]):
-        async with pair() as hosts:
-            await damage(hosts, 2, "t", lost_write=True, schema=schema)
-            with expected_differences():
-                for node in order:
-                    await hosts.stop(node)
-            for node in order * 2:
-                if node == 2:
-                    with check.assertRaisesRegex(sqlite3.Error, r"2.db is damaged \(the index "):
-                        await hosts.start(2)
-                elif 1 not in hosts.tasks:
-                    await hosts.start(1)
-            equal(await hosts.write("SELECT * FROM t NOT INDEXED"), [[1, 2]])
+async def waits_for_confirmation(hosts, node):
+    reply = await hosts.ask(node, read=["SELECT 1"])
+    assert reply.get("retry") and "another host to confirm" in reply["error"], reply
+
+
+async def intact_hosts_restart(update, stale):
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE staff(id INTEGER PRIMARY KEY, desk TEXT UNIQUE,"
+                          " boss REFERENCES staff ON DELETE SET NULL)",
+                          "CREATE INDEX i ON staff(boss)",
+                          "INSERT INTO staff VALUES (1, 'a', NULL), (2, 'b', 1)")
+        rows = await hosts.write(update, "SELECT * FROM staff")
+        await hosts.read("SELECT 1")
+        for node in 1, 2:
+            await hosts.stop(node)
+            if stale and not database.check_integrity(hosts.machines[node].db):
+                rows[0][2] = 2      # this version of SQLite lacks the fault
+                behind_the_index(hosts.path(node), "UPDATE staff SET boss = 2")
+        for node in 1, 2:
+            await hosts.start(node)
+        equal(hosts.machines[1].stale, stale)
+        for node in 1, 2:
+            equal(await hosts.read("SELECT * FROM staff", node), rows)
+            equal(await hosts.read("PRAGMA integrity_check", node), [["ok"]])
+
+
+async def damaged_host_restarts(schema, order):
+    async with pair() as hosts:
+        await damage(hosts, 2, "t", lost_write=True, schema=schema)
+        with expected_differences():
+            for node in order:
+                await hosts.stop(node)
+            await hosts.start(order[0])
+            if order[0] == 2:
+                await waits_for_confirmation(hosts, 2)
+            else:
+                await hosts.read("SELECT 1", 1)
+            await hosts.start(order[1])
+            for _ in range(2):      # as a service manager restarts it
+                assert (await hosts.ask(2, read=["SELECT 1"])).get("retry")
+                with check.assertRaisesRegex(paxos.Stopped, "storage differs"):
+                    await asyncio.wait_for(hosts.tasks.pop(2), 30)
+                equal(await hosts.write("SELECT * FROM t NOT INDEXED"), [[1, 2]])
+                await hosts.start(2)
+                assert hosts.machines[2].stale, "the evidence is gone"
+            await hosts.stop(2)
 
 
 @case
-async def any_other_stale_index_is_named_and_rebuilt_at_a_start():
+async def a_start_tells_a_harmless_stale_index_from_a_lost_write():
+    """Keep these six rows together: a rule that guesses from the schema fails some of them."""
+    await intact_hosts_restart("UPDATE staff SET desk = 'c' WHERE id = 2", set())
+    await intact_hosts_restart("UPDATE OR REPLACE staff SET desk = 'a' WHERE id = 2", {"i"})
+    for column, order in itertools.product(["n UNIQUE", "n UNIQUE DEFAULT ''"], [(2, 1), (1, 2)]):
+        await damaged_host_restarts([f"CREATE TABLE t({column}, m)"], order)
+
+
+@case
+async def a_lost_write_without_a_rowid_stops_only_its_host():
+    await damaged_host_restarts(["CREATE TABLE t(n PRIMARY KEY, m) WITHOUT ROWID",
+                                 "CREATE INDEX i ON t(m)"], (2, 1))
+
+
+@case
+async def a_write_that_fails_in_the_replay_does_not_end_the_wait_for_a_confirmation():
+    async with stale_everywhere(database) as hosts:
+        await hosts.stop(1)
+        with paxos.Submitter(hosts.group.name(3)) as submitter:
+            submitter.submit(database.stamp(transaction("DELETE FROM t WHERE m = 2")))
+        with expected_differences(), contextlib.redirect_stderr(io.StringIO()) as errors:
+            await hosts.start(1)
+            await hosts.ask(1, read=["SELECT 1"])
+            assert "rebuilt the stale index i on this host" in errors.getvalue()
+            await waits_for_confirmation(hosts, 1)
+
+
+@case
+async def a_confirmed_host_needs_no_peer_when_it_reopens_its_replica():
+    async with stale_everywhere(database, database) as hosts:
+        await hosts.restart(1)
+        await hosts.read("SELECT 1", 1)
+        await hosts.stop(2)
+        behind_the_index(hosts.path(1), "UPDATE t SET n = 7")
+        with expected_differences():
+            equal(await repeat(hosts, 1, snapshot=True), {"rows": []})
+
+
+@case
+async def every_kind_of_stale_index_is_named_and_rebuilt_at_a_start():
     for column, index in (("n", "t(n + 1)"), ("n", "t(n) WHERE m"), ("n DEFAULT 0", "t(m, n)"),
                           ("n, g AS (n + 1)", "t(g)")):
         async with pair() as hosts:
@@ -442,29 +508,30 @@ async def any_other_stale_index_is_named_and_rebuilt_at_a_start():
 @case
 async def an_index_that_precedes_its_column_under_older_rules_is_rebuilt_at_a_start():
     for release in released(), released_4():
-        async with running(release) as hosts:
+        async with running(release, release) as hosts:
             await hosts.write("CREATE TABLE t(n)", "INSERT INTO t VALUES (1)",
                               'CREATE INDEX i ON t("email")')
             await hosts.write("ALTER TABLE t ADD email")
-            await hosts.restart(1)
+            for node in 1, 2:
+                await hosts.restart(node)
             equal(await hosts.read("SELECT n FROM t INDEXED BY i WHERE email IS NULL", 1), [[1]])
 
 
 @case
-async def hosts_that_all_have_a_stale_plain_index_start_after_a_manual_rebuild():
-    async with pair() as hosts:
-        await hosts.write("CREATE TABLE t(n)", "CREATE INDEX i ON t(n)", "INSERT INTO t VALUES (1)")
-        await hosts.read("SELECT 1")
-        for node in 1, 2:
-            await hosts.stop(node)
-            behind_the_index(hosts.path(node), "UPDATE t SET n = 2")
-        for node in 1, 2:
-            with check.assertRaisesRegex(sqlite3.Error, "the index i does not match"):
-                await hosts.start(node)
-            with contextlib.closing(sqlite3.connect(hosts.path(node))) as db:
-                db.execute("REINDEX")
-            await hosts.start(node)
-        equal(await hosts.read("SELECT n FROM t WHERE n = 2"), [[2]])
+async def a_lone_host_with_a_stale_index_serves_after_a_manual_rebuild():
+    async with stale_everywhere(database, database) as hosts:
+        await hosts.stop(2)
+        await hosts.restart(1)
+        await waits_for_confirmation(hosts, 1)
+        await hosts.stop(1)
+        with contextlib.closing(sqlite3.connect(hosts.path(1))) as db:
+            db.execute("REINDEX")
+        await hosts.start(1)
+        equal(await hosts.read("SELECT m FROM t WHERE n = 1", 1), [[1], [2]])
+        with contextlib.closing(sqlite3.connect(hosts.path(2))) as db:
+            hosts.machines[1].db.backup(db)
+        await hosts.start(2)
+        equal(await hosts.read("SELECT m FROM t WHERE n = 1"), [[1], [2]])
 
 
 @case

@@ -44,6 +44,15 @@ damaged_old_host_stops() {
 		grep 'the storage differs' "$(output 3)"
 }
 
+# The old host starts alone, so it would lose a tie.
+lone_old_host_judges() {
+	VERIFY_S=0
+	kill_server 1 && kill_server 2 && restart 3 $old && soon is_ready 3 &&
+		EXISTING='SET stray 1' DOUBT=1 restart 1 $new && soon is_gone "$(pid_of 1)" &&
+		grep 'the storage differs' "$(output 1)" && DOUBT=1 restart 2 $new && soon is_ready 2 &&
+		sleep 15 && same_state 2 3
+}
+
 begin_group "mixed versions"
 check "three hosts of the release serve" bootstrap
 check "an upgraded host opens its directory, and old hosts verify it" verified_start 1 $new 2
@@ -53,3 +62,4 @@ check "they limit the digests for an old host in a restart loop" old_host_loops
 check "a damaged old host that starts while they rest is refused later" damaged_old_host_stops
 check "an upgraded host waits for its verification" verified_start 2 $new 1
 check "the upgraded hosts have the same state" same_state 1 2
+check "a lone old host refuses or confirms a storage in doubt, and keeps serving" lone_old_host_judges

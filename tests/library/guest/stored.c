@@ -2,7 +2,7 @@
 /*
  * Linked with --wrap, this gives a server sync().  Its storage is its memory, which starts without
  * a position, and with the command in the variable EXISTING if that is set.  With VERIFY_S, the
- * storage is verified, and a digest takes that many seconds.
+ * storage is verified, and a digest takes that many seconds.  DOUBT adds PAXOS_DOUBT_STORAGE.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -54,6 +54,10 @@ int __wrap_paxos_open(struct paxos **paxos, const struct paxos_options *options)
 		changed.flags |= PAXOS_VERIFY_STORAGE;
 		changed.digest = slow_digest;
 	}
+#ifdef PAXOS_DOUBT_STORAGE	/* this file is also built for the releases */
+	if (getenv("DOUBT"))
+		changed.flags |= PAXOS_DOUBT_STORAGE;
+#endif
 	if (existing)
 		opened.apply(opened.user, existing, strlen(existing), NULL);
 	return __real_paxos_open(paxos, &changed);

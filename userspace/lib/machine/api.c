@@ -31,7 +31,7 @@ static int check_options(struct paxos *paxos)
 {
 	const struct paxos_options *options = &paxos->options;
 
-	if (options->flags & ~PAXOS_VERIFY_STORAGE)
+	if (options->flags & ~(PAXOS_VERIFY_STORAGE | PAXOS_DOUBT_STORAGE))
 		return machine_refuse(paxos, -E2BIG, "the options need a newer libpaxos");
 	if (!options->group)
 		return machine_refuse(paxos, -EINVAL, "options.group is required");
@@ -47,6 +47,8 @@ static int check_options(struct paxos *paxos)
 	if (options->flags & PAXOS_VERIFY_STORAGE && !(options->sync && options->digest))
 		return machine_refuse(paxos, -EINVAL,
 				      "verifying the storage requires sync() and digest()");
+	if (options->flags & PAXOS_DOUBT_STORAGE && !(options->flags & PAXOS_VERIFY_STORAGE))
+		return machine_refuse(paxos, -EINVAL, "doubting the storage requires verifying it");
 	if (options->timeout_ms > PAXOS_TIMEOUT_MAX_MS)
 		return machine_refuse(paxos, -EINVAL, "the timeout must be at most %d ms",
 				      PAXOS_TIMEOUT_MAX_MS);

@@ -136,6 +136,8 @@ bool machine_ready(const struct paxos *paxos, char *why, size_t size)
 	else if (paxos->replica.applied < paxos->recovery.ready_slot)
 		snprintf(why, size, "replaying the log: slot %" PRIu64 " of %" PRIu64,
 			 paxos->replica.applied, paxos->recovery.ready_slot);
+	else if (paxos->verify.quarantined)
+		verify_describe_quarantine(&paxos->verify, why, size);
 	else if (waits_for_peers(paxos))
 		snprintf(why, size, WAITING);
 	else if (!machine_serves(paxos))
@@ -169,10 +171,16 @@ void machine_report(struct paxos *paxos)
 		.applied = paxos->replica.applied,
 		.ready = machine_serves(paxos) &&
 			 paxos->replica.applied >= paxos->recovery.ready_slot,
-		.digest_slot = paxos->verify.last.slot,
-		.digest = paxos->verify.last.digest,
 	};
+	char text[sizeof(report.error)];
 
+	if (!paxos->verify.quarantined) {
+		report.digest_slot = paxos->verify.last.slot;
+		report.digest = paxos->verify.last.digest;
+	} else if (paxos->recovery.running) {
+		verify_describe_quarantine(&paxos->verify, text, sizeof(text));
+		error = text;
+	}
 	if (!error[0] && waits_for_peers(paxos))
 		error = WAITING;
 	memcpy(report.error, error, strnlen(error, sizeof(report.error) - 1));

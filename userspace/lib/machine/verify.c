@@ -8,6 +8,10 @@
  * gets the same check when one appears.  The program has to ask for this, because every host pauses
  * for a digest, and digests may be slow or depend on the program's version.
  *
+ * A storage that has failed the program's own check is in quarantine until a peer has the same
+ * digest.  Meanwhile it reports its digest only as text, which peers can match but never count
+ * against themselves, whatever their version.
+ *
  * Nothing is repaired automatically, because a digest does not tell which state is right.
  */
 #include <errno.h>
@@ -28,6 +32,7 @@
 /* Peers look for these two texts in a report. */
 #define REFUSED_NOW "the storage differs"
 #define REFUSED_BEFORE ", and was refused before"
+#define QUARANTINE "the storage is in doubt, and waits for another host to confirm it"
 #define ANSWER_US 10000000	/* for the peers, beyond twice the time of the own digest */
 #define STAGGER_US 1000000	/* between the hosts that owe a digest */
 
@@ -122,6 +127,16 @@ void verify_open(struct paxos *paxos)
 {
 	if (paxos->directory && paxos->options.digest)
 		paxos->verify.phase = VERIFY_LOADING;
+	paxos->verify.quarantined = paxos->options.flags & PAXOS_DOUBT_STORAGE;
+}
+
+void verify_describe_quarantine(const struct verify *verify, char *text, size_t size)
+{
+	if (verify->doubt.digested)
+		snprintf(text, size, QUARANTINE " (slot %" PRIu64 ", digest %016" PRIx64 ")",
+			 verify->last.slot, verify->last.digest);
+	else
+		snprintf(text, size, QUARANTINE);
 }
 
 static void enter(struct paxos *paxos, enum verify_phase phase)
@@ -226,6 +241,14 @@ static void count_missing(const struct verify *verify, struct tally *tally, uint
 		tally->unclear++;
 }
 
+static bool agrees_in_quarantine(const struct verify *verify, const struct ipc_report *report)
+{
+	char text[sizeof(report->error)];
+
+	verify_describe_quarantine(verify, text, sizeof(text));
+	return verify->doubt.digested && !strcmp(report->error, text);
+}
+
 static struct tally count(const struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
@@ -237,7 +260,10 @@ static struct tally count(const struct paxos *paxos)
 		const struct ipc_report *report = program ? &program->report : NULL;
 		bool answered = report && last->slot && report->digest_slot == last->slot;
 
-		if (answered && report->digest == last->digest) {
+		if (report && agrees_in_quarantine(&paxos->verify, report)) {
+			tally.same++;
+			answered = true;
+		} else if (answered && report->digest == last->digest) {
 			tally.same++;
 		} else if (answered) {
 			tally.against++;
@@ -273,6 +299,7 @@ static void judge(struct paxos *paxos, const struct tally *tally, bool refuse)
 		set_verdict(verify, 0, false, false);
 	if (tally->same && !is_suspect(tally) && verify->doubt.digested)
 		verify->doubt = (struct doubt){ 0 };
+	verify->quarantined &= verify->doubt.exists;
 	if (verify->last.rival != before.rival || verify->last.outvoted != before.outvoted ||
 	    verify->last.refused != before.refused)
 		store_record(paxos);
@@ -337,6 +364,13 @@ static bool has_quorum(const struct paxos *paxos)
 	return paxos->view.status.state == PAXOS_STATE_OK;
 }
 
+/* Requests outlast a comparison, but not the repetitions of one that no peer answers. */
+static void keep_requests(struct paxos *paxos)
+{
+	if (!paxos->verify.quarantined || !paxos->verify.unanswered)
+		machine_progress(paxos);
+}
+
 static void begin(struct paxos *paxos)
 {
 	struct verify *verify = &paxos->verify;
@@ -345,10 +379,12 @@ static void begin(struct paxos *paxos)
 		conclude(paxos);
 	} else if (has_quorum(paxos) && paxos->replica.applied >= paxos->recovery.ready_slot) {
 		verify->doubt.unasked = !count(paxos).witnesses;
+		if (verify->doubt.unasked && verify->quarantined)
+			return;
 		if (verify->doubt.unasked)
 			conclude(paxos);
 		else if (!turn_poll(paxos))
-			machine_progress(paxos);
+			keep_requests(paxos);
 		else if (ask(paxos))
 			enter(paxos, VERIFY_ASKED);
 	}
@@ -361,8 +397,9 @@ static void await_answers(struct paxos *paxos)
 	bool passed = verify->slot && paxos->replica.applied >= verify->slot;
 	bool digested = passed && verify->digested;
 	bool confirmed = tally.same && !is_suspect(&tally);
+	bool answered = digested && (tally.same || tally.against);
 
-	machine_progress(paxos);
+	keep_requests(paxos);
 	turn_poll(paxos);
 	if ((!passed || (digested && (tally.awaited || tally.unclear) && !confirmed)) &&
 	    paxos->now_us < verify->deadline_us)
@@ -372,11 +409,21 @@ static void await_answers(struct paxos *paxos)
 		verify->turn.waited = true;
 		return;
 	}
+	/* Only an answer ends a quarantine.  The deadline paces the markers. */
+	if (verify->quarantined && !answered) {
+		if (paxos->now_us >= verify->deadline_us) {
+			enter(paxos, VERIFY_DUE);
+			verify->unanswered = true;
+		}
+		return;
+	}
 	verify->doubt.late = digested && tally.awaited;
 	/* No client was served meanwhile, so the next host to start need not wait for this one. */
 	paxos->pace.blocked = (struct budget){ 0 };
 	/* A refused program that keeps being restarted must not stop its only peer as well. */
-	if (digested)
+	if (verify->quarantined)
+		judge(paxos, &tally, true);
+	else if (digested)
 		judge(paxos, &tally, checks_storage(paxos) &&
 		      tally.against > tally.same + tally.discredited + verify->doubt.blank);
 	conclude(paxos);
@@ -474,7 +521,8 @@ bool verify_is_pending(const struct paxos *paxos)
 	const struct verify *verify = &paxos->verify;
 
 	return checks_storage(paxos) && verify->phase != VERIFY_IDLE &&
-	       (has_quorum(paxos) || verify->phase == VERIFY_LOADING || verify->last.refused);
+	       (has_quorum(paxos) || verify->phase == VERIFY_LOADING || verify->last.refused ||
+		verify->quarantined);
 }
 
 bool verify_allows_sending(const struct paxos *paxos)

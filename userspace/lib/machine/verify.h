@@ -4,6 +4,7 @@
 #define PAXOS_LIB_VERIFY_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #include <linux/paxos.h>
@@ -52,6 +53,8 @@ struct verify {
 	bool digested;		/* the phase is VERIFY_ASKED, and @last was taken in it */
 	uint64_t declined;	/* the slot of the last marker that was declined */
 	bool owed;		/* since @last, that happened to a host that does not wait */
+	bool quarantined;	/* by PAXOS_DOUBT_STORAGE, until another host confirms the state */
+	bool unanswered;	/* a comparison in the quarantine has ended without an answer */
 	bool refused_before;	/* the refusal in @last is that of an earlier handle */
 	uint64_t number;	/* of the marker's proposal */
 	uint64_t slot;		/* of the marker; 0: it is not chosen yet */
@@ -67,6 +70,8 @@ void verify_step(struct paxos *paxos);
 void verify_chosen(void *paxos, uint64_t number, uint64_t slot);
 /* Computes and reports the digest of the state, which must be that of @slot. */
 void verify_digest(struct paxos *paxos, uint64_t slot);
+/* The reason and the report of a handle in quarantine. */
+void verify_describe_quarantine(const struct verify *verify, char *text, size_t size);
 /* True if the program of @peer could answer a marker. */
 bool verify_is_witness(const struct ipc_peer *peer);
 /* True if the state must not become a snapshot yet. */

@@ -73,12 +73,15 @@ class Replica(_Client, Generic[Result]):
     its outcome is unknown and the replica remains usable.
 
     With `verify_storage`, a DiskStateMachine is compared with the other hosts by its digest()
-    before it is served.
+    before it is served. Add `doubt_storage` if the storage has failed a check of the program: it is
+    then served only after another host has confirmed it.
     """
 
     def __init__(self, group: str, machine: StateMachine[Result], directory: Path | None = None,
-                 *, timeout: float = 10, verify_storage: bool = False) -> None:
-        super().__init__(Handle(group, checked(machine), directory, timeout, verify_storage))
+                 *, timeout: float = 10, verify_storage: bool = False,
+                 doubt_storage: bool = False) -> None:
+        super().__init__(Handle(group, checked(machine), directory, timeout, verify_storage,
+                                doubt_storage))
 
     def submit(self, value: Bytes) -> Result:
         """Apply the value once on every host, and return what apply() returned here."""

@@ -81,7 +81,7 @@ class Handle:
     """Any thread may call the methods. Without a state machine, the handle only submits."""
 
     def __init__(self, group: str, machine: StateMachine[Any] | None, directory: Path | None,
-                 timeout: float, verify_storage: bool = False) -> None:
+                 timeout: float, verify_storage: bool = False, doubt_storage: bool = False) -> None:
         self._pointer = ctypes.c_void_p()
         self._lock = threading.RLock()
         self._machine = cast(StateMachine[Any], machine)        # None gets no callbacks
@@ -110,7 +110,8 @@ class Handle:
         options = _library.Options(
             size=ctypes.sizeof(_library.Options), group=group.encode(), user=number, done=_done,
             timeout_ms=math.ceil(timeout * 1000),
-            flags=_library.VERIFY_STORAGE if verify_storage else 0)
+            flags=((_library.VERIFY_STORAGE if verify_storage else 0)
+                   | (_library.DOUBT_STORAGE if doubt_storage else 0)))
         if machine is not None:
             options.apply = _apply
         if directory is not None:

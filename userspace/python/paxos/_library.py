@@ -11,6 +11,7 @@ from ._types import Error
 
 SAVE_LATER = 1
 VERIFY_STORAGE = 1
+DOUBT_STORAGE = 2
 
 Apply = CFUNCTYPE(None, c_void_p, c_void_p, c_size_t, c_void_p)
 Transfer = CFUNCTYPE(c_int, c_void_p, c_int)

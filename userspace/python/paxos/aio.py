@@ -16,11 +16,11 @@ class _Client:
     """A handle that the running event loop serves."""
 
     def __init__(self, group: str, machine: StateMachine[Any] | None, directory: Path | None,
-                 timeout: float, verify_storage: bool = False) -> None:
+                 timeout: float, verify_storage: bool = False, doubt_storage: bool = False) -> None:
         self._loop = asyncio.get_running_loop()
         self._closed = asyncio.Event()
         self._servers = 0       # tasks in serve_forever()
-        self._handle = Handle(group, machine, directory, timeout, verify_storage)
+        self._handle = Handle(group, machine, directory, timeout, verify_storage, doubt_storage)
         try:
             fd = self._handle.fileno()
             self._loop.add_reader(fd, self._process)
@@ -81,8 +81,9 @@ class Replica(_Client, Generic[Result]):
     """
 
     def __init__(self, group: str, machine: StateMachine[Result], directory: Path | None = None,
-                 *, timeout: float = 10, verify_storage: bool = False) -> None:
-        super().__init__(group, checked(machine), directory, timeout, verify_storage)
+                 *, timeout: float = 10, verify_storage: bool = False,
+                 doubt_storage: bool = False) -> None:
+        super().__init__(group, checked(machine), directory, timeout, verify_storage, doubt_storage)
 
     async def submit(self, value: Bytes) -> Result:
         """Apply the value once on every host, and return what apply() returned here."""
