@@ -44,13 +44,14 @@ damaged_old_host_stops() {
 		grep 'the storage differs' "$(output 3)"
 }
 
-# The old host starts alone, so it would lose a tie.
+# Host 3 has to forget that it was refused above.  Host 2 has no snapshot to undo its damage.
 lone_old_host_judges() {
 	VERIFY_S=0
-	kill_server 1 && kill_server 2 && restart 3 $old && soon is_ready 3 &&
-		EXISTING='SET stray 1' DOUBT=1 restart 1 $new && soon is_gone "$(pid_of 1)" &&
-		grep 'the storage differs' "$(output 1)" && DOUBT=1 restart 2 $new && soon is_ready 2 &&
-		sleep 15 && same_state 2 3
+	kill_server 1 && kill_server 2 && rm "$(directory 3)/comparison" &&
+		restart 3 $old && soon is_ready 3 &&
+		EXISTING='SET stray 1' DOUBT=1 restart 2 $new && soon is_gone "$(pid_of 2)" &&
+		grep 'the storage differs' "$(output 2)" && DOUBT=1 restart 1 $new && soon is_ready 1 &&
+		sleep 15 && same_state 1 3
 }
 
 begin_group "mixed versions"
