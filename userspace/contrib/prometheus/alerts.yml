@@ -161,7 +161,7 @@ groups:
         expr: increase(paxos_lock_evictions_total[10m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: Group {{ $labels.group }} removed a lock request because its host had failed
+          summary: Group {{ $labels.group }} removed a lock request because its host had failed or its node had stopped
           action: Run paxosctl status {{ $labels.group }}
 
       # The maximum never falls while the group runs, so only a new maximum raises the alert.
