@@ -83,6 +83,25 @@ static int sync_file(const struct paxos_file_writer *writer, int datasync)
 	return sb_rdonly(below) ? -EROFS : blkdev_issue_flush(below->s_bdev);
 }
 
+/*
+ * No fsync reliably commits a move of the file's blocks by e4defrag.  A power cut would undo the
+ * move, and lose all later writes.  This is syncfs() without the writeback of other files' data.
+ */
+static int commit_block_moves(const struct paxos_file_writer *writer)
+{
+	struct super_block *sb = d_real_inode(writer->file->f_path.dentry)->i_sb;
+	int err = 0;
+
+	if (sb->s_magic != EXT4_SUPER_MAGIC)
+		return 0;
+	down_read(&sb->s_umount);
+	/* Without a journal, the metadata is only in the disk's page cache. */
+	if (!sb_rdonly(sb))
+		err = sb->s_op->sync_fs(sb, 1) ?: sync_blockdev(sb->s_bdev);
+	up_read(&sb->s_umount);
+	return err ?: blkdev_issue_flush(sb->s_bdev);
+}
+
 /* Rule 1.  Returns 0 if all of @bio is durable. */
 static int write_bio(struct paxos_file_writer *writer, struct bio *bio)
 {
@@ -234,7 +253,7 @@ int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *jou
 	if (err <= 0)
 		return err;
 	/* Every later write is durable by itself, so this is all that REQ_PREFLUSH needs. */
-	err = open_writer(writer, file) ?: sync_file(writer, 1);
+	err = open_writer(writer, file) ?: sync_file(writer, 1) ?: commit_block_moves(writer);
 	if (err)
 		return err;
 	paxos_journal_set_writer(journal, submit_write, writer);
@@ -258,7 +277,9 @@ void paxos_backing_close(struct paxos_backing *backing, struct paxos_journal *jo
 	struct paxos_file_writer *writer = &backing->writer;
 
 	/* In this order, the loop device drops the last reference to its file, without a delay. */
-	if (backing->file)
+	if (backing->file && writer->file)
+		__fput_sync(backing->file);
+	else if (backing->file)
 		fput(backing->file);
 	backing->file = NULL;
 	/* This waits for the last write. */
