@@ -7,8 +7,8 @@
 #
 # KERNEL is a name that kernel.sh accepts, or a directory that it printed.  The
 # initramfs contains busybox, bash, ip, tc, dmsetup, nsenter, chrt, comm, drivers,
-# and the lab's init and leaks.  /bin/sh is bash, because busybox's shell would
-# run its own limited ip and tc.
+# and the lab's init, leaks and scratch-ext4.  /bin/sh is bash, because busybox's
+# shell would run its own limited ip and tc.
 #
 # Each SOURCE, a file or directory, is copied to DESTINATION.  A program's shared
 # libraries are copied with it, and a module's dependencies are loaded at boot.
@@ -23,7 +23,7 @@ modules="virtio_pci virtio_blk virtio_net virtio_console virtio_scsi sd_mod
 	 veth tun bridge dummy vrf sch_netem sch_prio sch_tbf sch_htb cls_u32 cls_matchall act_mirred act_pedit
 	 nf_tables nft_nat nft_masq nft_chain_nat
 	 null_blk brd loop overlay ext4 dm-mod dm-flakey dm-log-writes dm-delay dm-dust dm-thin-pool
-	 vfat nls_cp437 nls_ascii
+	 vfat nls_cp437 nls_ascii zram lzo-rle
 	 libcrc32c crc32c_generic crc32c-intel libchacha20poly1305 ipv6"
 # Busybox has no such, or smaller ones; and its nsenter would start its own small ip and tc.
 programs="ip tc dmsetup nsenter chrt comm"
@@ -93,7 +93,7 @@ make_base() { # output
 		copy "$(locate "$program")" "/bin/$program"
 	done
 	install -m 755 "$lab/init" "$root/init"
-	install -m 755 "$lab/leaks" "$root/bin/leaks"
+	install -m 755 "$lab"/{leaks,scratch-ext4} "$root/bin"
 	printf 'root:x:0:0::/root:/bin/sh\nnobody:x:65534:65534::/tmp:/bin/sh\n' >"$root/etc/passwd"
 	printf 'root:x:0:\nnogroup:x:65534:\n' >"$root/etc/group"
 	: >"$root/etc/preload"
@@ -127,7 +127,7 @@ done
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-key=$(cat "$lab"/{initramfs.sh,init,leaks} "$kernel/env" | sha256sum)
+key=$(cat "$lab"/{initramfs.sh,init,leaks,scratch-ext4} "$kernel/env" | sha256sum)
 base=$cache/initramfs-${key:0:16}
 if [ ! -e "$base" ]; then
 	root=$scratch/base

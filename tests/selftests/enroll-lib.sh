@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # For the parts that run create and join.  Each host has its own files and state directory.
+# A part that puts a journal there must first run "scratch-ext4 /tmp".
 . ./hosts.sh
 
 founders=(10.1.0.1 10.1.0.2 10.1.0.3)

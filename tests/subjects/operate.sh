@@ -4,17 +4,18 @@
 # The commands and procedures of paxosctl, and monitoring.
 
 operator_run=(with_module stock tests/acceptance/operator/run)
+with_ext4=(--virtual-time --file /sbin/mkfs.ext4:/bin/)
 
 part ci interfaces 120 - "Exit status, errors and JSON of every paxosctl command." \
 	with_module stock tests/acceptance/interfaces/run
 part ci outcomes 30 - "Claims of health and safety are true under two seeded faults." \
 	"${operator_run[@]}" --faults 34 556
 part ci inherit 40 - "A wiped host returns with its settings, and a mistaken join is refused." \
-	in_guest stock full 900 enroll-inherit --virtual-time
+	in_guest stock full 900 enroll-inherit "${with_ext4[@]}"
 part release enroll 140 - "create and join when they are repeated, killed at each step or concurrent." \
-	in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" --virtual-time
+	in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" "${with_ext4[@]}"
 part release upkeep 100 - "key rotate, resize, backup and recover under load, and killed at each step." \
-	in_guest stock lab 1800 upkeep --virtual-time --memory 1536
+	in_guest stock lab 1800 upkeep "${with_ext4[@]}" --memory 1536
 part release procedure-cuts 460 - "The procedure commands finish their job after a power cut at each step." \
 	with_module stock tests/system/procedure-cuts
 # shellcheck disable=SC2046 # several words

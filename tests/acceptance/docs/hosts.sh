@@ -70,9 +70,7 @@ hosts_up() {
 	insmod /paxos.ko && insmod /paxos_lock.ko && mount -t cgroup2 cgroup2 /sys/fs/cgroup &&
 		modprobe loop && modprobe brd rd_nr=6 rd_size=17408 &&
 		ip link add br0 up type bridge && mkdir -p /etc/paxos && touch /dev/vdb || return
-	# On the guest's root file system, nodes on files would print a warning.
-	truncate -s 320M /ext4.img && mkfs.ext4 -q -m 0 /ext4.img &&
-		mkdir -p /ext4 /srv /var/lib/paxos && mount -o loop /ext4.img /ext4 || return
+	scratch-ext4 /ext4 && mkdir -p /srv /var/lib/paxos || return
 	for i in "${hosts[@]}"; do
 		echo "10.0.0.$i host$i" >>/etc/hosts
 		mkdir -p "/hosts/$i/etc/paxos" "/ext4/$i"/{srv,paxos}

@@ -188,7 +188,7 @@ after() { # scene [plain]
 	reusable=false
 	case $1 in
 	tutorial)
-		[ "$(on 1 'paxosctl -b group list; losetup -a | grep -v ext4.img
+		[ "$(on 1 'paxosctl -b group list; losetup -a
 			ls /var/lib/paxos; ls')" = etc ] ;;
 	use-a-file-as-the-disk) propose_hello && works "1 2 3" && on 1 'test -f /srv/kv.img' ;;
 	grow-or-move-a-journal) works "1 2 3" && on 3 'paxosctl status kv | grep "of 20 MiB"' ;;

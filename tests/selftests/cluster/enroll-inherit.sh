@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # What a rebuilt host inherits, and the mistakes that create and join refuse or repair.
 . ./enroll-lib.sh
+scratch-ext4 /tmp
 
 cp /etc/group /tmp/group.saved
 # Each host may have another number for the Unix group.

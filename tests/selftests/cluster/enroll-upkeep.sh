@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # create and join together with key rotate, resize, backup and recover.
 . ./enroll-lib.sh
+scratch-ext4 /tmp
 modprobe loop
 
 run_on() { on "$1" "$2" "$(conf "$1")" "${@:3}"; } # host command argument...

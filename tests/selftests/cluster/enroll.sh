@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # paxosctl create and join: repeated, interrupted, concurrent, and on rebuilt hosts.
 . ./enroll-lib.sh
+scratch-ext4 /tmp
 
 # survives_kills STEPS COMMAND...: each run gets one step further than the last.
 survives_kills() {

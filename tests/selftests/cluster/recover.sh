@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # paxosctl recover: an old group that still runs, refusals, host names and the unit.
 . ./enroll-lib.sh
+scratch-ext4 /tmp
 modprobe loop
 
 saved=/tmp/recover-saved

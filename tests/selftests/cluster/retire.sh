@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # paxosctl retire.
 . ./enroll-lib.sh
+scratch-ext4 /tmp
 modprobe loop
 
 retire() { on "$1" retire "$(conf "$1")" "${@:2}"; } # host option...

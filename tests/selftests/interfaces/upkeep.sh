@@ -6,6 +6,7 @@
 [ -e /dev/ram0 ] || modprobe brd rd_nr=6 rd_size=40960
 . ./hosts.sh
 modprobe loop
+scratch-ext4 /tmp
 
 key_of() { echo "/tmp/host$1/kv.key"; } # host
 with_conf() { px "$1" "$2" "$(conf "$1")" "${@:3}"; } # host command argument...

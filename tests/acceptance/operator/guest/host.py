@@ -33,6 +33,7 @@ def create_hosts(count):
     os.mkdir("/etc/paxos")
     subprocess.run(["insmod", "/paxos.ko"], check=True)
     subprocess.run(["modprobe", "brd", f"rd_nr={count}", f"rd_size={DISK_BYTES >> 10}"], check=True)
+    subprocess.run(["scratch-ext4", "/srv"], check=True)
     ip("link add br0 up type bridge", "addr add 10.1.255.1/16 dev br0")  # for the clients
     return [Host(number) for number in range(1, count + 1)]
 
@@ -50,7 +51,7 @@ class Host:
         self.device = f"/dev/ram{number - 1}"
         self.disk = Disk(f"disk{number}", self.device, DISK_BYTES)
         self.home = f"/tmp/host{number}"
-        self.file, self.journal_file = f"{self.home}/kv.conf", f"{self.home}/kv.img"
+        self.file, self.journal_file = f"{self.home}/kv.conf", f"/srv/host{number}.img"
         self.state_directory = f"{self.home}/state"
         self.prefix = ["env", f"PAXOS_STATE_DIR={self.state_directory}",
                        "busybox", "nsenter", "-F", f"-n/run/netns/n{number}"]
@@ -163,7 +164,7 @@ class Host:
         return open(os.open(self.disk.backing, os.O_RDWR | os.O_DIRECT), "r+b", buffering=0)
 
     def erase_disk(self):
-        for entry in os.scandir(self.home):
+        for entry in os.scandir(os.path.dirname(self.journal_file)):
             if entry.path.startswith(self.journal_file):
                 os.unlink(entry)
         with self.open_disk() as disk:
