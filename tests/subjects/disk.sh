@@ -9,6 +9,8 @@ part ci storage 80 - "Disks that fail, lose writes or are mixed up. Each release
 	--file tests/system/upgrade/journals:/journals --file tests/lab/releases:/
 part ci datasync 68 - "A commit to a file takes one durable write, and errors stop the commits." \
 	datasync_on stock
+part ci volatile 20 - "Storage that would lose a journal is refused, and other storage survives a power cut." \
+	volatile_storage full
 part ci guards 90 - "The guards of the quorum and of a node's files. Corrupt records, and clones." \
 	in_guest stock full 1500 "rot clone safeguards" --virtual-time
 part release storage-long 150 - "Flipped bits, and every flush point of a run." \
@@ -16,6 +18,7 @@ part release storage-long 150 - "Flipped bits, and every flush point of a run." 
 part release files 30 - "Nodes on files, and the sandbox: locking, kills, full and frozen file systems." \
 	in_guest stock lab 900 "files sandbox" --virtual-time --file /sbin/mkfs.ext4:/bin/ \
 	--file /sbin/losetup:/bin/losetup-full
+part release volatile-long 50 - "The same as volatile, with more kinds of storage." volatile_storage lab
 # selftests/storage/replay.sh explains clearcpuid.
 part release startup 60 - "Recovery time, compared with the disk's read speed." \
 	in_guest stock "$(sized lab long)" "$(sized 1200 14400)" replay --virtual-time \
@@ -25,6 +28,10 @@ part release large-journals 240 - "Trims and formatting stay cheap on a large jo
 part release reused 30 +disks "A disk that another program took over is not written. udev knows journals." \
 	in_guest stock lab 900 reused --virtual-time --file={/sbin/{sfdisk,wipefs},/bin/{lsblk,udevadm}}:/bin/ \
 	--file={/lib/udev/rules.d/60-{block,persistent-storage}.rules,userspace/contrib/udev/61-paxos.rules.in}:/rules/
+
+volatile_storage() { # scale
+	in_guest stock "$1" 900 volatile --virtual-time --file={/sbin/mkfs.ext4,/usr/sbin/e4defrag}:/bin/
+}
 
 datasync_on() { # kernel
 	local files

@@ -128,7 +128,8 @@ static void test_risks(void)
 		{ "ext4 /dev/sda1 rw,errors=remount-ro", NULL },
 		{ "xfs /dev/nobarrier rw,attr2", NULL },
 		{ "ext4 /dev/sda1 rw,barrier=1", NULL },
-		{ "ext4 /dev/sda1 rw,nobarrier", no_flush },
+		{ "ext4 /dev/sda1 rw,nobarrier", no_barriers },
+		{ "btrfs /dev/sda1 rw,nobarrier", no_flush },
 		{ "f2fs /dev/sda1 rw,fsync_mode=nobarrier,acl", no_flush },
 		{ "jfs /dev/sda1 rw", unproven },
 		{ "ecryptfs /srv/private rw", unproven },
@@ -139,7 +140,8 @@ static void test_risks(void)
 		{ "fuseblk /dev/sdb1 rw", remote },
 		{ "btrfs /dev/sda1 rw", copy_on_write },
 		{ "btrfs /dev/sda1 rw,nodatasum,nodatacow", no_checksums },
-		{ "overlay overlay rw,upperdir=/,volatile", no_flush },
+		{ "overlay overlay rw,upperdir=/,volatile", no_sync },
+		{ "overlay overlay rw,upperdir=/,fsync=volatile", no_sync },
 		{ "overlay overlay rw,upperdir=/outside/the/container", hidden },
 	};
 	char line[128];
@@ -147,7 +149,7 @@ static void test_risks(void)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct mount mount = { .line = line };
 
-		snprintf(line, sizeof(line), "30 1 8:1 / /srv rw shared:1 - %s\n", cases[i].mount);
+		snprintf(line, sizeof(line), "30 1 0:30 / /srv rw shared:1 - %s\n", cases[i].mount);
 		tap_ok(parse_mount(&mount) && mount_risk(&mount, 0) == cases[i].risk,
 		       cases[i].mount);
 	}

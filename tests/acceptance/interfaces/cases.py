@@ -35,8 +35,8 @@ class OnTmpfs(dict):
     """The shape of a result that comes with the warning about a journal on tmpfs."""
 
 
-class Successor(OnTmpfs):
-    """The same, after the warning that the replaced member's retain is unknown."""
+class Successor(dict):
+    """A result that comes with the warning that the replaced member's retain is unknown."""
     stderr = ('{"warning":{"message":"the group does not know the old member\'s retain, so this node gets '
               'retain = 100000: if it had another, correct /tmp/three/made.conf, and reload the node"}}\n')
 
@@ -688,8 +688,10 @@ STORY = [
     (1, "genkey --output /tmp/spare.key", 0, {"file": "/tmp/spare.key", "changed": True, "steps": ["key"]}),
     (1, "config new /dev/vda 10.1.0.1 --key-file /tmp/spare.key --output /tmp/spare.conf", 0, Text("")),
     (1, "config new /dev/vda 10.1.0.1 --insecure --output /tmp/spare.conf", 2, "exists"),
-    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img --size 16M --for raw "
-        "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, OnTmpfs(ENROLLED)),
+    "scratch-ext4 /srv",
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img", 2, "keeps files in memory"),
+    (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /srv/one.img --size 16M --for raw "
+        "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, ENROLLED),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --force", 0, KeepsLog(ENROLLED, changed=False)),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --single-copy allow", 2, "single-copy differs"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --service app --single-copy x", 1, "single-copy"),
@@ -697,12 +699,12 @@ STORY = [
     (2, "join /tmp/two/made.conf 10.1.0.1:7470 --key-file /tmp/made.key --single-copy refuse --service app",
      5, "no unit app"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --tie-breaker 10.1.0.9", 1, "several listed hosts"),
-    (2, "join /tmp/two/made.conf 10.1.0.1:7470 --device /tmp/two.img --size 16M --for raw --gid 1234 "
-        "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, OnTmpfs(ENROLLED)),
+    (2, "join /tmp/two/made.conf 10.1.0.1:7470 --device /srv/two.img --size 16M --for raw --gid 1234 "
+        "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, ENROLLED),
     (3, "join /tmp/three/made.conf 10.1.0.1:7470", 5, "copy the group's key"),
-    (3, "join /tmp/three/made.conf 10.1.0.1:7470 --device /tmp/three.img --key-file /tmp/made.key "
+    (3, "join /tmp/three/made.conf 10.1.0.1:7470 --device /srv/three.img --key-file /tmp/made.key "
         "--replace 2 --tie-breaker --force", 0, Successor(ENROLLED)),
-    "px 3 down made; px 2 down made; px 1 down made; rm /tmp/{one,two,three}.img",
+    "px 3 down made; px 2 down made; px 1 down made; rm /srv/{one,two,three}.img",
     (1, "completion bash", 0, Text(r"(?s)declare -gA _paxosctl_table=.*")),
     (1, "completion zsh", 0, Text(r"(?s)#compdef paxosctl\n.*")),
     (1, "completion fish", 0, Text(r"(?s)function __paxosctl_table\n.*")),
@@ -739,9 +741,10 @@ STORY = [
     "px 4 down solo && mv /tmp/solo.img /tmp/lost.img",
     (4, "recover /tmp/solo/solo.conf --from /tmp/backup.log --to solo.img --latest --skip-missing", 1,
      "absolute path"),
-    "px 4 recover /tmp/solo/solo.conf /tmp/backup.log --force",
+    (4, "recover /tmp/solo/solo.conf /tmp/backup.log --force", 2, "keeps files in memory"),
+    "px 4 recover /tmp/solo/solo.conf /tmp/backup.log --to /srv/solo.img --force",
     (4, "recover /tmp/solo/solo.conf --force", 0,
-     {**STEPS, "changed": False, "group": "solo", "node": 1, "cluster": UUID, "device": "/tmp/solo.img",
+     {**STEPS, "changed": False, "group": "solo", "node": 1, "cluster": UUID, "device": "/srv/solo.img",
       "identical": int}),
     (4, "retire /tmp/solo/solo.conf", 2, "retiring it loses its vote and its log"),
     (4, "retire /tmp/solo/solo.conf --force", 0, {**STEPS, "group": "solo", "kept": [str]}),

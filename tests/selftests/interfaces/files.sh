@@ -123,13 +123,16 @@ under_ext4() { # device-mapper target
 
 restart_on() { paxosctl down kv && start_on kv "$1" && paxosctl wait kv ready; } # device
 
-# The failed write stays readable in the page cache of the file.
+# The failed write stays readable in the page cache of the file.  With an offset, the module writes
+# through the loop device.
 write_error_leaves_no_hole() {
 	local good="linear /dev/ram0 0" loop=/dev/loop5
 	export DM_DISABLE_UDEV=1
 	umount /mnt && dmsetup create under --table "0 65536 $good" &&
 		mkfs.ext4 -q -F -b 4096 -O ^has_journal /dev/mapper/under &&
-		mount /dev/mapper/under /mnt && format_file $file && losetup $loop $file &&
+		mount /dev/mapper/under /mnt && truncate -s 17M $file &&
+		losetup -o 4096 $loop $file &&
+		format_file $loop &&
 		start_on kv $loop && paxosctl wait kv ready && paxosctl propose kv before && sleep 1 &&
 		under_ext4 "flakey /dev/ram0 0 0 1000 1 error_writes" &&
 		! paxosctl propose kv "$(printf %20000s x)" && under_ext4 "$good" &&
@@ -141,9 +144,11 @@ write_error_leaves_no_hole() {
 		mount /dev/ram0 /mnt && return $status
 }
 
-warns_of_direct_io() {
-	losetup-full --direct-io=on --sector-size 4096 /dev/loop5 $file &&
-		refuses 0 "losetup --direct-io=off /dev/loop5" start_on kv /dev/loop5 &&
+# The loop driver would ignore a freeze.
+bypasses_direct_io() {
+	dmesg -c >/dev/null && losetup-full --direct-io=on --sector-size 4096 /dev/loop5 $file &&
+		start_on kv /dev/loop5 && paxosctl wait kv ready && dmesg |
+		grep 'commits use direct I/O' &&
 		paxosctl down kv && losetup -d /dev/loop5
 }
 
@@ -172,7 +177,7 @@ warns() { # file text
 }
 
 warns_of_nobarrier() {
-	mount -o remount,nobarrier /mnt && warns $file "(ext4) that is mounted without flushes"
+	mount -o remount,nobarrier /mnt && warns $file "(ext4) that is mounted without barriers"
 }
 
 warns_of_memory() {
@@ -211,7 +216,7 @@ ok "the lock holds across namespaces, and ends with the group's namespace" names
 ok "a loop device passes flushes on, whatever its last user set" restores_flushes
 ok "a frozen file system is not written, and the node resumes after the thaw" freeze_and_thaw
 ok "a start reads the disk, not the page cache" start_reads_the_disk
-ok "a loop device with direct I/O causes a warning" warns_of_direct_io
+ok "the module writes the file of a loop device with direct I/O itself" bypasses_direct_io
 ok "a full file system fails format cleanly, and does not affect a node" full_file_system
 ok "a file can be salvaged" salvage_file
 ok "nobarrier causes a warning" warns_of_nobarrier

@@ -19,6 +19,18 @@
 
 #define DESCRIPTORS "/proc/self/fd"
 
+bool file_read_line(const char *path, char *line, size_t size)
+{
+	FILE *file = fopen(path, "re");
+	bool found = file && fgets(line, size, file);
+
+	if (file)
+		fclose(file);
+	if (found)
+		line[strcspn(line, "\n")] = '\0';
+	return found;
+}
+
 int write_at(int fd, const void *bytes, size_t length, uint64_t offset)
 {
 	while (length) {

@@ -4,11 +4,14 @@
 #define PAXOSCTL_FILE_H
 
 #include <limits.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 /* Writes all of @bytes.  Returns 0 or a negative errno. */
 int write_at(int fd, const void *bytes, size_t length, uint64_t offset);
+/* Reads the first line of @path, without its newline. */
+bool file_read_line(const char *path, char *line, size_t size);
 
 /* These return an exit status; the error has been printed. */
 

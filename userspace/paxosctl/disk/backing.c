@@ -159,6 +159,11 @@ static int find_directory(struct backing *file)
 		    strerror(error));
 }
 
+bool backing_is_under_dev(const char *directory)
+{
+	return !strcmp(directory, "/dev") || !strncmp(directory, "/dev/", strlen("/dev/"));
+}
+
 /* A path that does not exist may be a mistyped or absent block device. */
 static int check_new_path(const struct backing *file)
 {
@@ -168,7 +173,7 @@ static int check_new_path(const struct backing *file)
 
 	if (!*path || path[strlen(path) - 1] == '/' || !lstat(path, &status))
 		return fail(EXIT_MISSING, "cannot open %s: %s", path, strerror(ENOENT));
-	if (!strcmp(file->directory, "/dev") || !strncmp(file->directory, "/dev/", strlen("/dev/")))
+	if (backing_is_under_dev(file->directory))
 		return fail(EXIT_MISSING, "cannot open %s: %s; files are not created under /dev",
 			    path, strerror(ENOENT));
 	snprintf(device, sizeof(device), "/dev/%s", path);

@@ -11,6 +11,8 @@
 
 /* Is @path a regular file? */
 bool backing_is_file(const char *path);
+/* No file is created in such a @directory, whose path has no links. */
+bool backing_is_under_dev(const char *directory);
 /* Opens and locks the existing file @path.  Returns an exit status. */
 int backing_open(const char *path, int *fd, uint64_t *size);
 /* Takes a shared lock, which keeps writers away until @fd is closed.  False: it is in use. */

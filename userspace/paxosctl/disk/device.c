@@ -158,9 +158,12 @@ int device_open_block(const char *path, int *fd, int *file)
 		return code;
 	code = check_foreign(path, opened, REUSED_REMEDY) ?: dormant_settle(path, opened, size);
 	if (!code && (fstat(opened, &status) || !S_ISREG(status.st_mode))) {
-		loop_warn_direct(path, status.st_rdev);
 		*fd = opened;
-		*file = -1;
+		*file = durability_open_loop_file(path, opened);
+		if (*file >= 0) {
+			durability_warn(path, *file, NULL);
+			loop_prepare_file(*file);
+		}
 		return EXIT_DONE;
 	}
 	if (!code) {

@@ -11,7 +11,7 @@
 int device_open(const char *path, int *fd, uint64_t *size);
 /*
  * The same for the module: *@fd is always a block device, a loop device if @path is a file.
- * *@file is then that open file, and otherwise -1.  Refuses a device with a foreign signature.
+ * *@file is the open file behind a loop device, or -1.  Refuses a device with a foreign signature.
  */
 int device_open_block(const char *path, int *fd, int *file);
 /* Is @path still the journal of the running node that was started on the path @started_as? */

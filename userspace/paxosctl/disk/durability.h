@@ -9,5 +9,16 @@ struct paxos_super;
  * is the superblock of a journal that is about to be copied there, or NULL.
  */
 void durability_warn(const char *path, int fd, const struct paxos_super *source);
+/*
+ * Returns the open file that the module is to write in place of @fd, the block device @path, or -1.
+ * Warns about a device that durability_require() would refuse.
+ */
+int durability_open_loop_file(const char *path, int fd);
+/*
+ * Refuses @path, which need not exist, as the place of a new journal if that would not survive a
+ * power failure.  Changes nothing, and leaves any other problem with @path to the caller.  @remedy
+ * ends the message.  Returns an exit status.
+ */
+int durability_require(const char *path, const char *remedy);
 
 #endif

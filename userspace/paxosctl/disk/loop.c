@@ -17,50 +17,65 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "../cli/file.h"
 #include "../cli/modprobe.h"
 #include "../cli/output.h"
 #include "loop.h"
 #include "paxos/disk.h"
+#include "stack.h"
 
 #define LOOP_CONTROL "/dev/loop-control"
 #define ATTACH_TRIES 100	/* other programs compete for the first free device */
 #define ATTACH_PAUSE_MS 10
 #define WRITE_BACK "write back"
 
-static bool read_line(const char *path, char *line, size_t size)
-{
-	FILE *file = fopen(path, "re");
-	bool found = file && fgets(line, size, file);
-
-	if (file)
-		fclose(file);
-	if (found)
-		line[strcspn(line, "\n")] = '\0';
-	return found;
-}
-
 bool loop_backing_file(dev_t device, char path[PATH_MAX])
 {
-	char attribute[64];
-
-	snprintf(attribute, sizeof(attribute), "/sys/dev/block/%u:%u/loop/backing_file",
-		 major(device), minor(device));
-	return read_line(attribute, path, PATH_MAX);
+	return stack_attribute(device, "loop/backing_file", path, PATH_MAX);
 }
 
-void loop_warn_direct(const char *path, dev_t device)
+static bool is_same_file(const struct loop_info64 *info, const struct stat *file)
 {
-	char attribute[64], value[8];
+	return info->lo_device == file->st_dev && info->lo_inode == file->st_ino;
+}
 
-	snprintf(attribute, sizeof(attribute), "/sys/dev/block/%u:%u/loop/dio", major(device),
-		 minor(device));
-	if (read_line(attribute, value, sizeof(value)) && !strcmp(value, "1"))
-		warning("%s uses direct I/O, so it may write to its file system while that is frozen for a backup; run losetup --direct-io=off %s",
-			path, path);
+/* The path in sysfs is only a hint, because this mount namespace may have another file there. */
+static int open_backing_file(const char *path, const struct loop_info64 *info, int flags)
+{
+	int file = open(path, flags | O_NONBLOCK | O_CLOEXEC);
+	struct stat status;
+
+	if (file < 0 || (!fstat(file, &status) && is_same_file(info, &status)))
+		return file;
+	close(file);
+	return -1;
+}
+
+bool loop_examine(int fd, int flags, struct loop_backing *backing)
+{
+	char path[PATH_MAX], *suffix;
+	struct loop_info64 info;
+	struct stat status;
+	dev_t disk;
+
+	*backing = (struct loop_backing) { .file = -1 };
+	if (fstat(fd, &status))
+		return false;
+	disk = stack_whole_disk(status.st_rdev);
+	/* The device mapper would pass the ioctl on to a loop device below it. */
+	if (!loop_backing_file(disk, path) || ioctl(fd, LOOP_GET_STATUS64, &info))
+		return false;
+	backing->device = info.lo_rdevice;
+	if (backing->device)
+		return true;
+	backing->has_offset = info.lo_offset || disk != status.st_rdev;
+	backing->file = open_backing_file(path, &info, flags);
+	suffix = strrchr(path, ' ');
+	backing->deleted = backing->file < 0 && suffix && !strcmp(suffix, " (deleted)");
+	return true;
 }
 
 /*
@@ -76,11 +91,10 @@ static bool is_backed_by(const char *device, const char *attribute, const struct
 	bool same;
 
 	if (fd < 0)
-		return errno != ENXIO && read_line(attribute, path, sizeof(path)) &&
+		return errno != ENXIO && file_read_line(attribute, path, sizeof(path)) &&
 		       !stat(path, &other) && other.st_dev == file->st_dev &&
 		       other.st_ino == file->st_ino;
-	same = !ioctl(fd, LOOP_GET_STATUS64, &info) && info.lo_device == file->st_dev &&
-	       info.lo_inode == file->st_ino;
+	same = !ioctl(fd, LOOP_GET_STATUS64, &info) && is_same_file(&info, file);
 	close(fd);
 	return same;
 }
@@ -115,7 +129,7 @@ static bool enable_flushes(int number)
 	int fd;
 
 	snprintf(attribute, sizeof(attribute), "/sys/block/loop%d/queue/write_cache", number);
-	if (!read_line(attribute, mode, sizeof(mode)) || !strcmp(mode, WRITE_BACK))
+	if (!file_read_line(attribute, mode, sizeof(mode)) || !strcmp(mode, WRITE_BACK))
 		return true;
 	fd = open(attribute, O_WRONLY | O_CLOEXEC);
 	if (fd < 0)
@@ -165,8 +179,8 @@ static void drop_cache(int file)
 
 /*
  * A power cut just after e4defrag has moved a file undoes the move, and loses the durable writes
- * that followed it.  e4defrag skips locked files, but does not see flock().  This lock ends with
- * the loop device too.
+ * that followed it.  The module commits an earlier move when it starts.  e4defrag skips locked
+ * files, but does not see flock().  This lock lasts as long as the open file.
  */
 static void prevent_defragmentation(int file)
 {
@@ -177,6 +191,12 @@ static void prevent_defragmentation(int file)
 		fcntl(file, F_OFD_SETLK, &lock);
 }
 
+void loop_prepare_file(int file)
+{
+	prevent_defragmentation(file);
+	drop_cache(file);
+}
+
 int loop_attach(const char *path, int file, int *fd)
 {
 	int number, control = open_control();
@@ -185,8 +205,7 @@ int loop_attach(const char *path, int file, int *fd)
 		return fail(EXIT_REFUSED,
 			    "cannot open %s: %s; a node on a file (%s) needs root and the loop driver",
 			    LOOP_CONTROL, strerror(errno), path);
-	prevent_defragmentation(file);
-	drop_cache(file);
+	loop_prepare_file(file);
 	for (unsigned int tries = 1;; tries++) {
 		number = ioctl(control, LOOP_CTL_GET_FREE);
 		*fd = number < 0 ? -errno : configure(number, path, file);

@@ -17,7 +17,18 @@ int loop_attach(const char *path, int file, int *fd);
 unsigned int loop_find(const struct stat *file, char device[LOOP_PATH_MAX]);
 /* The file behind @device; false if that is not an attached loop device. */
 bool loop_backing_file(dev_t device, char path[PATH_MAX]);
-/* Warns if @device, named @path, is a loop device with direct I/O. */
-void loop_warn_direct(const char *path, dev_t device);
+
+/* What a loop device, or a partition of one, is attached to. */
+struct loop_backing {
+	dev_t device;		/* a block device; 0: a regular file */
+	int file;		/* that file, for the caller to close; -1: it cannot be opened */
+	bool deleted;
+	bool has_offset;	/* the device does not begin where the file does */
+};
+
+/* False if the open block device @fd is not a loop device.  The file is opened with @flags. */
+bool loop_examine(int fd, int flags, struct loop_backing *backing);
+/* Must precede the start of a node on the open @file.  loop_attach() includes it. */
+void loop_prepare_file(int file);
 
 #endif

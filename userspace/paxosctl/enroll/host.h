@@ -81,8 +81,11 @@ bool host_is_copy(const struct host *host);
 
 /* The steps.  Each does nothing if its result is already there, unless it writes the file. */
 
-/* Fails unless the disk may be erased, or holds no node.  @why explains that it is of no use. */
-int host_check_erase(const struct host *host, const char *why);
+/*
+ * Fails unless the disk is durable, and may be erased or holds no node.  @why explains that its
+ * node is of no use.
+ */
+int host_check_format(const struct host *host, const char *why);
 /*
  * Writes the file for the node of @layout.  A peer at this host's address is left out.  Unless @why
  * is NULL, it also erases and formats the disk.  If it refuses, the host is as it was.

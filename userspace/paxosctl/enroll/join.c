@@ -123,7 +123,7 @@ static int renew(struct host *host, const char *why)
 {
 	const struct paxos_join_answer *answer = &host->roster.answer;
 	uint16_t node;
-	int code = require_sponsor(host) ?: host_check_erase(host, why) ?: plan_node(host, 0) ?:
+	int code = require_sponsor(host) ?: host_check_format(host, why) ?: plan_node(host, 0) ?:
 		   reserve(host, &node) ?: configure(host, node, why);
 
 	if (!code && host->disk.ring_size < le64toh(answer->journal_size))

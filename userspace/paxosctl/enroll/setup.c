@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "../cli/text.h"
+#include "../disk/durability.h"
 #include "../group/groups.h"
 #include "../group/keyrotate.h"
 #include "../config/marker.h"
@@ -44,7 +45,7 @@ static int create_parent(const char *path, mode_t mode)
 			    strerror(-error)) : EXIT_DONE;
 }
 
-int host_check_erase(const struct host *host, const char *why)
+static int check_erase(const struct host *host, const char *why)
 {
 	const char *device = host->conf.add.device;
 	char cluster[UUID_TEXT_MAX];
@@ -60,6 +61,14 @@ int host_check_erase(const struct host *host, const char *why)
 		return device_check_not_reused(device);
 	return fail(EXIT_REFUSED, "%s holds node %u of cluster %s, %s; erasing it loses its log, with any values that no other disk has: to accept that, add --force",
 		    device, host->disk.node, text_uuid(host->disk.cluster, cluster), why);
+}
+
+int host_check_format(const struct host *host, const char *why)
+{
+	static const char remedy[] = "give --device a block device, or a file on a disk. "
+				     "For a test, use paxosctl sandbox up";
+
+	return durability_require(host->conf.add.device, remedy) ?: check_erase(host, why);
 }
 
 /* A unit that keeps trying to start the node would get in the way too. */
@@ -78,7 +87,7 @@ static int host_stop(struct host *host)
 static int erase(struct host *host, const char *why)
 {
 	/* An unused disk may come into use until its node has stopped. */
-	int code = host_check_erase(host, why);
+	int code = check_erase(host, why);
 
 	if (code || !host->disk.node)
 		return code;
@@ -317,7 +326,7 @@ static int check_and_stop(struct host *host, const struct conf *parsed, const ch
 			  bool running, uint64_t *size)
 {
 	struct ipc_status status;
-	int code = (why ? host_check_erase(host, why) :
+	int code = (why ? host_check_format(host, why) :
 			  check_kept_disk(host) ?: unit_refuse_masked(&host->conf)) ?:
 		   group_check_module(host->ipc, &parsed->add);
 
@@ -376,7 +385,7 @@ int host_start(struct host *host, struct ipc_status *status)
 		if (error)
 			return ipc_fail(host->ipc, error);
 		if (!host_holds(host, status->cluster) || status->node != host->disk.node)
-			return host_check_erase(host, "");
+			return check_erase(host, "");
 		if (status->state != PAXOS_STATE_STARTING)
 			break;
 	}

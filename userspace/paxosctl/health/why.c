@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../../lib/history.h"
@@ -545,6 +546,7 @@ static bool say_admission(json_t *list, const struct ipc_status *status, unsigne
 /* Advice for a node that has stopped taking part.  Returns false if it has not. */
 static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned int reason)
 {
+	struct stat device;
 	char age[AGE_TEXT_MAX];
 
 	switch (reason) {
@@ -570,6 +572,11 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 			say_restart(list, status, "after stopping the nodes that disagree");
 		return true;
 	case PAXOS_REASON_JOURNAL_DELETED:
+		if (!stat(status->device, &device) && S_ISBLK(device.st_mode)) {
+			say(list, "keep this node running, and move its journal: paxosctl resize %s NEW_FILE",
+			    FILE_ARGUMENT(status));
+			return true;
+		}
 		say(list, "do not stop this node yet; this must succeed first: rename any file that has the journal's name, make sure that its directory exists and has room for a second copy, then write the journal back: (umask 077; set -C; dd if=%s iflag=direct bs=1M >%s && sync)",
 		    strstr(status->reason, "/dev/") ?: "LOOP", DEVICE_ARGUMENT(status));
 		say_restart(list, status, "after that");

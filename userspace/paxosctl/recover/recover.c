@@ -32,6 +32,7 @@
 #include "../enroll/node.h"
 #include "../cli/step.h"
 #include "../config/unit.h"
+#include "../disk/durability.h"
 #include "../disk/layout.h"
 #include "procedures.h"
 #include "salvage.h"
@@ -431,11 +432,21 @@ static int check_host(const struct conf *conf)
 	return code;
 }
 
+/* A recovery in place chooses no storage, and may be the only way to keep the log. */
+static int check_target(const struct recovery *recovery)
+{
+	if (!recovery->request.target)
+		return EXIT_DONE;
+	return durability_require(recovery->path,
+				  "give --to a block device, or a new file on a disk");
+}
+
 /* Makes every check. */
 static int rehearse(struct recovery *recovery)
 {
 	const struct conf *conf = &recovery->conf;
-	int code = choose_sources(recovery) ?: check_host(conf) ?: check_group(recovery);
+	int code = choose_sources(recovery) ?: check_target(recovery) ?: check_host(conf) ?:
+		   check_group(recovery);
 
 	if (!code && !recovery->request.force) {
 		warn_of_applications(conf);
@@ -488,8 +499,10 @@ static int adopt(struct recovery *recovery)
 	struct inspection *old = must(calloc(1, sizeof(*old)));
 	uint64_t last = le64_to_cpu(recovery->seen.super->alone) - 1;
 	struct device_label label;
-	int code = recovery->running ? check_lost(recovery) : EXIT_DONE;
+	int code = check_target(recovery);
 
+	if (!code && recovery->running)
+		code = check_lost(recovery);
 	if (!code && device_label(conf->device, &label))
 		code = examine(old, conf->device);
 	if (!code && old->delivered > last)

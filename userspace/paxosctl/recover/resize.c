@@ -36,6 +36,7 @@ struct resize {
 	struct ipc_status status;
 	bool running;
 	bool stopped;			/* by this command */
+	int rescued;			/* holds a loop device whose file was deleted, or is -1 */
 	struct paxos_super super;	/* the source's, when the command began */
 	struct backing file;		/* the destination, if that is a file */
 	struct inspection from;
@@ -110,7 +111,11 @@ static int stop_safely(struct resize *resize)
 
 	if (code || !resize->running)
 		return code;
-	if (!resize->force) {
+	/* Such a node does not vote.  Its loop device might detach itself at the stop. */
+	if (resize->status.reason_code == PAXOS_REASON_JOURNAL_DELETED &&
+	    !is_file(resize->conf.device))
+		resize->rescued = open(resize->conf.device, O_RDONLY | O_CLOEXEC);
+	if (!resize->force && resize->rescued < 0) {
 		const char *outer = output_context("the node must restart, and only --force accepts an outage: ");
 		struct ipc *ipc = ipc_get(&code);
 
@@ -304,7 +309,9 @@ static int name_destination(struct resize *resize)
 static int move(struct resize *resize)
 {
 	const struct image *source = &resize->from.image;
-	int code = open_destination(resize);
+	int code = durability_require(resize->path,
+				      "name a block device, or a new file on a disk") ?:
+		   open_destination(resize);
 
 	if (code)
 		return code;
@@ -396,6 +403,7 @@ static int resize_run(const struct args *args)
 	step_reset();
 	resize->force = args->force;
 	resize->from.image.fd = -1;
+	resize->rescued = -1;
 	resize->path = args->count > 1 ? args->word[1] : conf->device;
 	code = code ?: conf_read(args->word[0], conf) ?: edit_check_path(resize->path) ?:
 	       edit_lock(conf->path, &lock);
@@ -405,6 +413,8 @@ static int resize_run(const struct args *args)
 		       change_and_start(resize);
 		close(lock);
 	}
+	if (resize->rescued >= 0)
+		close(resize->rescued);
 	free(resize->from.live);
 	free(resize);
 	return code;
