@@ -17,6 +17,7 @@
 #include "log.h"
 #include "profile.h"
 #include "rules.h"
+#include "run.h"
 #include "write.h"
 
 /* A client's operation that waits until it is known which keys have to expire before it. */
@@ -77,12 +78,24 @@ static void enqueue(struct client *client, struct bytes *operation)
 		client_refuse(client, "ERR paxos: the command is too large for the log");
 }
 
+/*
+ * The first replay may still bring a key that has expired.  Writes that the outbox would refuse
+ * do not wait for it.
+ */
+static bool awaits_replay(void)
+{
+	static bool replayed;
+
+	replayed |= log_following() && run.slot >= log_ready_slot();
+	return !replayed && (guard_reason() ? !guard_overdue() : log_following());
+}
+
 void write_add(struct client *client, struct bytes *operation)
 {
 	struct early *early;
 
 	client_set_writing(client, true);
-	if (!client || !client->blocked || !tracker_in_doubt()) {
+	if (!client || !client->blocked || !(tracker_in_doubt() || awaits_replay())) {
 		enqueue(client, operation);
 		return;
 	}
@@ -130,9 +143,9 @@ void write_now(struct client *client, struct bytes *operation)
 
 void write_flush(void)
 {
-	while (early_writes.first && !tracker_in_doubt())
+	while (!awaits_replay() && early_writes.first && !tracker_in_doubt())
 		release_early(NULL);
-	while (early_writes.first && now_us() >= early_writes.first->deadline_us)
+	while (early_writes.first && tracker_in_doubt() && now_us() >= early_writes.first->deadline_us)
 		release_early(away_reason() ?: "no quorum since this server started");
 	if (!write_outbox.first)
 		return;
