@@ -181,6 +181,12 @@ warns_of_an_older_format() {
 		refuses 0 'cannot detect a stale block' add_node
 }
 
+btrfs_in_memory() {
+	truncate -s 32M /tmp/btrfs.img && mkfs.btrfs -qfKM /tmp/btrfs.img >/dev/null &&
+		mount -t btrfs -o loop /tmp/btrfs.img /mnt && rm /tmp/btrfs.img &&
+		refuses 2 'in a temporary file' paxosctl create /tmp/kv.conf 127.0.0.1 --device $file
+}
+
 [ -e /sys/module/paxos ] || insmod /paxos.ko
 [ -e /sys/module/xfs ] || insmod /xfs.ko
 for module in /btrfs/*.ko; do insmod "$module" 2>/dev/null; done
@@ -255,6 +261,8 @@ end_node
 ok "an existing file without checksums causes a warning" eval \
 	"new_mirror && touch $file && chattr-full +C $file && truncate -s 4096 $file &&
 	refuses 0 'has no checksums' new_node"
+end_node
+ok "create refuses Btrfs that is stored in memory" btrfs_in_memory
 end_node
 ok "no kernel warning" no_warning
 dmsetup remove m1 m2 && losetup -d $without_fua

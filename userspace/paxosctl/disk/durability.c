@@ -94,16 +94,21 @@ static bool is_volatile(const char *risk)
 /* A line begins with "ID PARENT MAJOR:MINOR", and ends with " - TYPE SOURCE OPTIONS". */
 static bool parse_mount(struct mount *mount)
 {
-	char *rest = strstr(mount->line, " - ");
+	char *rest = strstr(mount->line, " - "), *source;
 	unsigned int major, minor;
+	struct stat status;
 
 	if (!rest || sscanf(mount->line, "%*u %*u %u:%u", &major, &minor) != 2)
 		return false;
 	mount->device = makedev(major, minor);
 	rest += strlen(" - ");
 	mount->type = strsep(&rest, " ");
-	strsep(&rest, " ");
+	source = strsep(&rest, " ");
 	mount->options = strsep(&rest, "\n");
+	/* Btrfs has an anonymous device number, and names one of its disks as the source. */
+	if (mount->options && !strcmp(mount->type, "btrfs") &&
+	    !stat(mountinfo_unescape(source), &status))
+		mount->device = status.st_rdev;
 	return mount->options;
 }
 
