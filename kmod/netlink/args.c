@@ -169,7 +169,7 @@ int paxos_nl_put_address(struct sk_buff *skb, int type, const struct paxos_addre
  */
 struct sk_buff *paxos_nl_reply_new(struct genl_info *info, u8 cmd, const char *name, void **hdr)
 {
-	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_KERNEL);
+	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_KERNEL_ACCOUNT);
 
 	if (!skb)
 		return NULL;

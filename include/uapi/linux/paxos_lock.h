@@ -261,8 +261,8 @@ struct paxos_lock_table {
 /*
  * Delay the release of this descriptor's lock until that many milliseconds from now, even if its
  * processes are gone.  Each call replaces that time.  The delay ends early if the lease expires.
- * If the group is detached meanwhile, the lock stays in the table until it is evicted.  ENOENT: the
- * descriptor holds no lock.
+ * If the group is detached meanwhile, the lock stays in the table until it is evicted, which begins
+ * when the node stops or another request waits.  ENOENT: the descriptor holds no lock.
  */
 #define PAXOS_LOCK_LINGER	_IOW(PAXOS_LOCK_IOCTL, 0x87, __u32)
 
