@@ -103,7 +103,8 @@ static void print_conf(const struct conf *conf)
 	if (conf->line[SETTING(never_lead)])
 		printf("  leader     %s\n", add->never_lead ? "never" : "allowed");
 	if (add->copy_rule)
-		printf("  single-copy %s\n", setting_text(SETTING(copy_rule), add, text, sizeof(text)));
+		printf("  single-copy %s\n",
+		       setting_text(SETTING(copy_rule), add, text, sizeof(text)));
 	if (add->key_file)
 		output_line("  key        %s%s", add->key_file,
 			    add->insecure ? " (accepted only; this node sends unencrypted)" : "");

@@ -229,7 +229,8 @@ static int confirm(struct learn *learn, struct ipc_status *status)
 /* No reader of this log can have got further than a node that has passed a barrier. */
 static int check_position(const struct learn *learn, const struct ipc_status *status)
 {
-	if (learn->follow || learn->local || learn->doubt[0] || last_slot(learn) <= status->delivered)
+	if (learn->follow || learn->local || learn->doubt[0] ||
+	    last_slot(learn) <= status->delivered)
 		return EXIT_DONE;
 	return fail(EXIT_MISSING, "the log ends at slot %" PRIu64 ", so slot %" PRIu64
 		    " is not a position in it: check whether group %s was created anew",
