@@ -98,7 +98,7 @@ begin() {
 
 # What is asked of node 3 at each start, by one process.
 write_visit() {
-	printf '%s\n' "learn kv --raw" "-j status kv" >/tmp/look
+	printf '%s\n' "learn kv --raw --local" "-j status kv" >/tmp/look
 	{
 		cat /tmp/start3
 		echo "wait kv chosen $(chosen 3)"
