@@ -456,7 +456,7 @@ logs_hold() { # file nodes
 	done
 }
 
-log_lacks() { lacks "$2" px "$1" learn kv --raw; } # node regex
+log_lacks() { lacks "$2" px "$1" learn kv --raw --local; } # node regex
 
 # What monitor tells on one node, in a file.
 watched=/tmp/events
