@@ -145,7 +145,8 @@ void write_flush(void)
 {
 	while (!awaits_replay() && early_writes.first && !tracker_in_doubt())
 		release_early(NULL);
-	while (early_writes.first && tracker_in_doubt() && now_us() >= early_writes.first->deadline_us)
+	while (early_writes.first && tracker_in_doubt() &&
+	       now_us() >= early_writes.first->deadline_us)
 		release_early(away_reason() ?: "no quorum since this server started");
 	if (!write_outbox.first)
 		return;
