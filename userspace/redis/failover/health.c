@@ -5,8 +5,8 @@
 #include "../../lib/health.h"
 #include "../clients/command.h"
 #include "../log/log.h"
-#include "../log/read.h"
 #include "../log/run.h"
+#include "../log/stall.h"
 #include "../migrate/import.h"
 #include "../server/call.h"
 #include "../server/clock.h"
@@ -138,7 +138,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 
 	update();
 	report_update();
-	read_expire();
+	stall_check();
 	if (health.down && health.problem == PROBLEM_HOST)
 		disconnect_requesters();
 	if (health.down)

@@ -230,16 +230,14 @@ void read_denied(const char *why)
 	refuse_all(&asked, why);
 }
 
-void read_expire(void)
+bool read_awaits_slot(void)
 {
-	static int64_t advanced_ms;
-	static uint64_t slot;
+	return granted.first;
+}
 
-	if (!granted.first || slot != run.slot || (away() && !away_overdue()))
-		advanced_ms = clock_steady_ms();
-	else if (clock_steady_ms() - advanced_ms >= LOG_TIMEOUT_MS)
-		refuse_all(&granted, "this host is behind the log, and is not catching up");
-	slot = run.slot;
+void read_refuse_granted(const char *why)
+{
+	refuse_all(&granted, why);
 }
 
 void read_expiry_failed(void)

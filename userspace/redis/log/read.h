@@ -23,8 +23,10 @@ void read_flush(void);
 void read_again(void);
 /* Runs those whose slot was executed. */
 void read_all(void);
-/* Fails the reads that wait for a slot, if the log has stopped advancing.  Call it periodically. */
-void read_expire(void);
+/* Whether a read waits for a slot to be applied. */
+bool read_awaits_slot(void);
+/* Fails those reads. */
+void read_refuse_granted(const char *why);
 /* Fails the reads that wait for the expiry of a key. */
 void read_expiry_failed(void);
 

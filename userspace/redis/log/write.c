@@ -90,6 +90,11 @@ static bool awaits_replay(void)
 	return !replayed && (guard_reason() ? !guard_overdue() : log_following());
 }
 
+bool write_awaits_replay(void)
+{
+	return early_writes.first && !guard_reason() && awaits_replay();
+}
+
 void write_add(struct client *client, struct bytes *operation)
 {
 	struct early *early;

@@ -16,6 +16,8 @@ void write_add(struct client *client, struct bytes *operation);
 void write_now(struct client *client, struct bytes *operation);
 /* Proposes the queued operations: at the end of each event-loop iteration. */
 void write_flush(void);
+/* Whether a write waits for the first replay to end. */
+bool write_awaits_replay(void);
 /* Fails the operations that have not been proposed. */
 void write_refuse_unsent(const char *why);
 /* Slots will be skipped, so the outcome of every proposed operation is unknown. */
