@@ -12,7 +12,7 @@ producers=()
 # begin_contended small|large VOTERS [HOSTS]: a new group that node 1 leads, for lines of 64 bytes or
 # 32 KiB.  The small lines get slower disks and links, because they would saturate the one CPU.
 begin_contended() {
-	local disk_us=8000 link=(delay 2ms) journal=${journal:-32M} last i
+	local disk_us=8000 link=(delay 2ms) journal=${journal:-32M}
 	line_bytes=64 contended_hosts=${3:-$2}
 	if [ "$1" = large ]; then
 		local options="$options --retain 500"
@@ -25,11 +25,7 @@ begin_contended() {
 		network_up "$contended_hosts" && netem "$contended_hosts" "${link[@]}" limit 10000 &&
 		format_disks "$2" --size "$journal" && start_cluster "$2" >/dev/null || return
 	[[ $options = *basic* || $(leader 1) = 1 ]] || px 1 -t 30 leader transfer kv 1 >/dev/null || return
-	px 1 -t 30 upgrade finalize kv >/dev/null && last=$(chosen 1) || return
-	# After the transfer, a follower may lag for a few heartbeats, and its streams would start late.
-	for ((i = 2; i <= $2; i++)); do
-		px $i -t 30 wait kv chosen "$last" >/dev/null || return
-	done
+	px 1 -t 30 upgrade finalize kv >/dev/null
 }
 
 # Node 4 becomes a learner of three voters, and stops.  Removing it is then a change of the members.

@@ -132,6 +132,7 @@ variants:
 	./sim-san --seeds 1541..1555
 	./sim --seeds 1..36 --with pairs
 	./sim --seeds 1..12 --with overload
+	./sim --seeds 1..20 --with handover --deliveries 300
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
 	./sim-salvage --seeds 1..10 --without harm,twin,slowness

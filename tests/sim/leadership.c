@@ -38,7 +38,7 @@ static void toggle_slow_disk(struct node *node)
 		fault_did(FAULT_SLOW_DISK);
 }
 
-static void begin_stop(struct node *node)
+void leadership_stop(struct node *node)
 {
 	struct sim *sim = node->sim;
 
@@ -84,7 +84,7 @@ void leadership_next(struct sim *sim)
 	if (config->slow_disks && !sim_below(sim, 2))
 		toggle_slow_disk(node);
 	else if (config->planned_stops)
-		begin_stop(node);
+		leadership_stop(node);
 	sim_push(sim, sim_below(sim, 2 * CHANGE_US), HAPPENS_LEADERSHIP, 0, 0);
 }
 

@@ -63,7 +63,7 @@ struct overload {
 	u64 ballot;			/* the highest one in the counted slots */
 	u32 leader;			/* its node */
 	u32 wait_max;			/* in windows */
-	u64 transfer_us;		/* when a transfer began; 0 once the load has settled */
+	bool transferring;		/* from a transfer until the load has settled */
 };
 
 static bool is_basic(const struct sim *sim)
@@ -176,7 +176,7 @@ static const char *role(const struct sim *sim, u32 index)
 static void count_slot(struct sim *sim, const struct slot_model *at)
 {
 	struct overload *o = sim->overload;
-	bool stable = o->ballot && !is_basic(sim) && !o->transfer_us;
+	bool stable = o->ballot && !is_basic(sim) && !o->transferring;
 	u32 i;
 
 	o->progress += port_max(at->entry.value.length, SLOT_WEIGHT);
@@ -200,9 +200,6 @@ static void check_waits(struct sim *sim)
 	const struct host *host;
 	u32 i;
 
-	/* A proposal or a slot that a transfer has lost is repeated on a timer. */
-	if (o->transfer_us && sim->now_us < o->transfer_us + 2 * recover_election_us(sim))
-		return;
 	for_each_node(i, o->members) {
 		host = &o->host[i];
 		if (host->single_call && o->progress - host->single_began > o->wait_max * WINDOW)
@@ -272,7 +269,7 @@ static void settle(struct sim *sim)
 	for_each_node(i, o->members)
 		while (o->host[i].answered_began < loaded)
 			run(sim, 1);
-	o->transfer_us = 0;
+	o->transferring = false;
 }
 
 static void measure(struct sim *sim)
@@ -298,7 +295,7 @@ static bool transfer(struct sim *sim)
 	servers &= ~(1u << o->leader);
 	if (!servers)
 		return false;
-	o->transfer_us = sim->now_us;
+	o->transferring = true;
 	number = model_call(node, CALL_TRANSFER, 0);
 	model_call_at(sim, number)->target = sim_one_of(sim, servers) + 1;
 	sim_push(sim, 2 * recover_election_us(sim), HAPPENS_GIVE_UP, node->index, number);
@@ -416,20 +413,26 @@ static bool is_measurable(struct sim *sim)
 	return sim->model.rules >= PAXOS_LOG_FORMAT;
 }
 
+/* Make a healthy group of equal hosts.  Returns false if this run's group cannot become one. */
+bool overload_prepare(struct sim *sim, u32 voters, u32 members)
+{
+	if (!is_measurable(sim))
+		return false;
+	level(sim);
+	grow(sim, voters, members);
+	recover_expect(sim, "before a load");
+	return recover_possible(sim);
+}
+
 void overload_check(struct sim *sim)
 {
 	u32 voters = sim_below(sim, 3) ? 3 : 5;
 	u32 members = voters + sim_below(sim, 3);
 
-	if (!is_measurable(sim))
-		return;
 	/* In mode basic, the duels of a large group would take minutes to simulate. */
 	if (!is_basic(sim) && !sim_below(sim, 12))
 		members = sim_between(sim, 12, 40);
-	level(sim);
-	grow(sim, voters, members);
-	recover_expect(sim, "before an overload");
-	if (!recover_possible(sim))
+	if (!overload_prepare(sim, voters, members))
 		return;
 	begin(sim);
 	settle(sim);

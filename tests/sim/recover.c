@@ -345,5 +345,6 @@ void recover(struct sim *sim)
 	check_if(sim, sim->model.rules < PAXOS_LOG_FORMAT, upgrade_finish);
 	check_if(sim, config->slowness, rate_check);
 	check_if(sim, config->incident, incident_run);
+	check_if(sim, config->handover, handover_check);
 	check_if(sim, config->overload, overload_check);
 }

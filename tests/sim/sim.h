@@ -20,6 +20,7 @@
  *	faults.c	crashes, pauses, partitions; and their end
  *	recover.c	what must come of it then, and how soon
  *	degraded.c	progress despite a hung disk or a broken link
+ *	handover.c	the wait of every member during a planned change of the leader
  *	overload.c	progress of every member while some have a backlog
  *	health.c	the status that nodes report after the faults
  *	leadership.c	priorities, slow disks and planned stops
@@ -168,6 +169,7 @@ struct config {
 	bool hung_load;			/* a node whose disk hangs gets requests */
 	bool broken_link;		/* a link to the leader fails after the recovery */
 	u8 slowness;			/* enum slowness: a lasting fault, for rate.c */
+	bool handover;			/* planned changes of the leader are timed at the end */
 	bool overload;			/* some members are saturated at the end of the run */
 	bool size_limits;		/* a failed link still carries small datagrams */
 	bool upgrade;			/* some founders begin with an older module */
@@ -216,6 +218,7 @@ extern struct limits limits;
 	F(PAUSE,	"pauses")			\
 	F(FOR_GOOD,	"permanent failures")		\
 	F(SLOWNESS,	"rate checks")			\
+	F(HANDOVER,	"timed handovers")		\
 	F(OVERLOAD,	"overloads")			\
 	F(SPLIT,	"partitions")			\
 	F(CUT,		"cuts of one link")		\
@@ -925,6 +928,7 @@ u64 shape_distance_us(const struct sim *sim, u32 from, u32 to);
 
 void leadership_begin(struct sim *sim);
 void leadership_next(struct sim *sim);
+void leadership_stop(struct node *node);
 void leadership_await_stop(struct node *node);
 void leadership_clear_priorities(struct sim *sim);
 void leadership_settle(struct sim *sim);
@@ -1021,8 +1025,13 @@ void health_check(struct sim *sim);
 void incident_run(struct sim *sim);
 void incident_add_learner(struct sim *sim);
 
+/* ---- handover.c ---- */
+
+void handover_check(struct sim *sim);
+
 /* ---- overload.c ---- */
 
+bool overload_prepare(struct sim *sim, u32 voters, u32 members);
 void overload_check(struct sim *sim);
 u64 overload_next(struct node *node);
 void overload_taken(struct node *node);
