@@ -66,6 +66,17 @@ short_stream() { lines_of short 768 | px "$1" -t 3 propose kv --lines; } # node
 
 backlog_remains() { (($(chosen 1) < $1)); } # slot
 
+# batches STREAMS NODE...: so many streams on each node submit 16 values at once, and none fails.
+batches() {
+	local node pid pids=() status=0
+	for node in "${@:2}"; do
+		at "$node" /selftests/sockets streams kv "$1" 16 &
+		pids+=($!)
+	done
+	for pid in "${pids[@]}"; do wait "$pid" || status=1; done
+	return $status
+}
+
 [ -e /sys/module/paxos ] || insmod /paxos.ko
 for node in 1 2 3 4 5; do stop_node $node; done 2>/dev/null
 : >/tmp/waits
@@ -109,6 +120,13 @@ ok "paxos_propose() does not wait for them" within 120 kernel_value 1
 ok "one stream of root gets as many slots as all of them" within 300 short_stream 1
 ok "the user's backlog has lasted" backlog_remains $((first + count))
 kill "$backlog"
+end_contended
+
+echo "# more client ids than the group remembers"
+begin_contended small 3
+ok "650 streams on one host do not evict each other" batches 650 2
+ok "nor do 220 streams on each of three" batches 220 1 2 3
+ok "a stream does not expire while 10,000 new ids overtake it" at 2 /selftests/sockets ids kv 41 256
 end_contended
 
 echo "# large values on one host"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Many ordinary clients in one process, for bounds.sh.
+ * Many ordinary clients in one process, for bounds.sh and fairness.sh.
  *
  *	sockets MODE GROUP N [COUNT [BYTES]]
  *
@@ -13,6 +13,8 @@
  *	leave		each socket queues COUNT values.  Print the microseconds that closing takes
  *	commit		each socket queues COUNT values.  Wait for all results
  *	confirm		the same with barriers.  Print the milliseconds that they take
+ *	streams		like "commit", but each socket is an ordered stream with a new client id
+ *	ids		the same for the last socket.  Each value of the others has a new client id
  *	values, barriers, claims
  *			each socket queues COUNT requests, or stops at ENOBUFS.  Print the number
  *			of queued requests and the longest refusal in microseconds; then sleep
@@ -22,6 +24,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
@@ -79,6 +82,32 @@ static void begin(uint8_t command)
 		raw_put(PAXOS_A_TIMEOUT_MS, &timeout_ms, sizeof(timeout_ms));
 }
 
+/* Add the next value of the current socket, in the modes with client ids. */
+static void put_client_value(uint64_t cookie)
+{
+	bool ordered = is_mode("streams") || raw_fd == fds[sockets - 1];
+	static uint64_t client, sequence;
+	struct nlattr *nest;
+
+	if (!client && getrandom(&client, sizeof(client), 0) < 0)
+		raw_die("getrandom");
+	if (!ordered || !(sequence % count))
+		client++;
+	nest = raw_put(PAXOS_A_PROPOSAL | NLA_F_NESTED, NULL, 0);
+	raw_put(PAXOS_PROPOSAL_A_VALUE, value, bytes);
+	raw_put_u64(PAXOS_PROPOSAL_A_COOKIE, cookie);
+	raw_put_u64(PAXOS_PROPOSAL_A_CLIENT, client);
+	raw_put_u64(PAXOS_PROPOSAL_A_SEQUENCE, ordered ? sequence++ % count + 1 : 1);
+	if (ordered)
+		raw_put(PAXOS_PROPOSAL_A_ORDERED, NULL, 0);
+	raw_end_nest(nest);
+}
+
+static bool has_clients(void)
+{
+	return is_mode("streams") || is_mode("ids");
+}
+
 /* Build a message with at most @most of the mode's requests, and return their number. */
 static unsigned int build(unsigned int most)
 {
@@ -98,8 +127,12 @@ static unsigned int build(unsigned int most)
 	for (unsigned int i = 0; is_mode("stragglers") && i < SHORT_LIVED; i++)
 		raw_put_proposal(value, 0, 1);
 	batch = batch < most ? batch : most;
-	for (unsigned int i = 0; i < batch; i++)
-		raw_put_proposal(value, i, TIMEOUT_MS);
+	for (unsigned int i = 0; i < batch; i++) {
+		if (has_clients())
+			put_client_value(i);
+		else
+			raw_put_proposal(value, i, TIMEOUT_MS);
+	}
 	return batch;
 }
 
@@ -272,7 +305,7 @@ int main(int argc, char **argv)
 	}
 	if (is_mode("idle") || is_mode("listen")) {
 		time_commits(own, learned);
-	} else if (is_mode("commit") || is_mode("confirm")) {
+	} else if (is_mode("commit") || is_mode("confirm") || has_clients()) {
 		complete_all();
 	} else if (is_mode("leave")) {
 		leave();
