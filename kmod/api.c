@@ -337,12 +337,17 @@ static struct paxos_call *proposal_new(struct paxos_group *group,
 	return call;
 }
 
-/* Proposals leave room for barriers, and both leave room for the commands that free space. */
-static int callers_limit(enum paxos_kind kind)
+/*
+ * Proposals leave room for barriers, and both leave room for the commands that free space.  A busy
+ * caller also leaves room for the @first request of each other caller.
+ */
+static int callers_limit(enum paxos_kind kind, bool first)
 {
 	if (kind == PAXOS_KIND_PROPOSE)
-		return PAXOS_CALLERS_MAX;
-	return PAXOS_CALLERS_MAX + (kind == PAXOS_KIND_BARRIER ? 1 : 2) * CALLERS_RESERVE;
+		return PAXOS_CALLERS_MAX + (first ? 2 : 0) * CALLERS_RESERVE;
+	if (kind == PAXOS_KIND_BARRIER)
+		return PAXOS_CALLERS_MAX + (first ? 3 : 1) * CALLERS_RESERVE;
+	return PAXOS_CALLERS_MAX + 4 * CALLERS_RESERVE;
 }
 
 /* A foreign value can halt a state machine, and a trim can discard its only checkpoint. */
@@ -355,18 +360,23 @@ static bool is_reserved(const struct paxos_group *group, enum paxos_kind kind)
 
 static int submit_call(struct paxos_call *call)
 {
+	enum paxos_kind kind = call->request.kind;
 	struct paxos_group *group = call->group;
 	LIST_HEAD(requests);
-	int err = -ENOBUFS;
+	int count, err;
 
-	if (is_reserved(group, call->request.kind))
+	if (is_reserved(group, kind))
 		return -EPERM;
 	list_add(&call->request.list, &requests);
 	/* The callback may run at once, and put the last reference to the group. */
 	rcu_read_lock();
-	if (atomic_inc_return(&group->queue.callers) <= callers_limit(call->request.kind))
-		err = call->callback.done ? paxos_calls_add(call, &requests) :
-					    paxos_queue_add(&group->queue, &requests);
+	count = atomic_inc_return(&group->queue.callers);
+	if (count > callers_limit(kind, true))
+		err = -ENOBUFS;
+	else if (call->callback.done)
+		err = paxos_calls_add(call, &requests, count > callers_limit(kind, false));
+	else	/* A caller that sleeps has no other request. */
+		err = paxos_queue_add(&group->queue, &requests);
 	if (err)
 		atomic_dec(&group->queue.callers);
 	else
@@ -422,9 +432,9 @@ static int check_proposal(const struct paxos_proposal *proposal)
  * Context: any that @gfp allows.  On PREEMPT_RT, not from a hard interrupt.
  * Return: 0: the proposal was queued; -EINVAL: @done is NULL, the value is empty, or only one of
  * client and sequence is set; -EMSGSIZE: the value is longer than PAXOS_VALUE_MAX; -ENOMEM;
- * -ENOBUFS: the group has too many requests in flight; -ENODEV: the caller's module is being
- * unloaded, or paxos_cancel() is cancelling such requests; -ESHUTDOWN: the group was deleted;
- * -EPERM: it has `kernel = machine`.
+ * -ENOBUFS: the group has too many requests in flight, although a reserve admits one for each
+ * @done; -ENODEV: the caller's module is being unloaded, or paxos_cancel() is cancelling such
+ * requests; -ESHUTDOWN: the group was deleted; -EPERM: it has `kernel = machine`.
  */
 int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *proposal,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
@@ -505,7 +515,7 @@ static int submit_and_wait(struct paxos_call *call, u64 *slot)
 		err = -EINTR;
 	} else {
 		err = call->request.error;
-		if (!err && slot)
+		if (slot && (!err || err == -EALREADY))
 			*slot = call->request.slot;
 	}
 	sync_call_put(sync_call);
@@ -519,6 +529,8 @@ static int submit_and_wait(struct paxos_call *call, u64 *slot)
  * @length: 1..PAXOS_VALUE_MAX
  * @timeout: in jiffies; 0 means the default of ten seconds
  * @slot: on success, set to the slot that the value was chosen in; may be NULL
+ *
+ * A retry after an unknown outcome can append the value twice.  paxos_propose_sync() avoids that.
  *
  * Context: process; sleeps, and a fatal signal ends the wait.
  * Not from a paxos_done_fn, nor from a freezable thread or work item.
@@ -535,11 +547,31 @@ int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 		.length = length,
 		.timeout = timeout,
 	};
+
+	return paxos_propose_sync(group, &proposal, slot);
+}
+
+/**
+ * paxos_propose_sync - propose a value with options, and wait until it is chosen
+ * @group: the group; the caller holds a reference until this returns
+ * @proposal: the value and its options; its owner is ignored
+ * @slot: on success, set to the slot that the value was chosen in.  With -EALREADY, set to the
+ *	client's newest delivered sequence number.  May be NULL
+ *
+ * If @proposal has a client id, the call can be repeated after any error, on any node.  The value
+ * is delivered at most once, within the limits described at PAXOS_PROPOSAL_A_CLIENT.
+ *
+ * Context: as for paxos_propose().
+ * Return: as for paxos_propose(), but never -EHOSTUNREACH with a client id; -EALREADY, -ESTALE,
+ * -ENOLINK and -EOPNOTSUPP as for a paxos_done_fn.
+ */
+int paxos_propose_sync(struct paxos_group *group, const struct paxos_proposal *proposal, u64 *slot)
+{
 	int err;
 
 	might_sleep();
-	err = check_proposal(&proposal);
-	return err ?: submit_and_wait(proposal_new(group, &proposal, sizeof(struct sync_call),
+	err = check_proposal(proposal);
+	return err ?: submit_and_wait(proposal_new(group, proposal, sizeof(struct sync_call),
 						   GFP_KERNEL), slot);
 }
 

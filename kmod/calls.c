@@ -64,18 +64,33 @@ static bool is_refused(struct paxos_calls *calls, const struct paxos_callback *c
 	return paxos_unloading(belongs_to, callback);
 }
 
+static bool has_waiting(struct paxos_calls *calls, paxos_done_fn done)
+{
+	const struct paxos_call *call;
+
+	list_for_each_entry_reverse(call, &calls->waiting, node)
+		if (call->callback.done == done)
+			return true;
+	return false;
+}
+
 /*
  * Queue @requests, which holds the request of @call, and register the callback.  One lock covers
- * both, so that a cancellation never takes a call whose submission then fails.  Any context.
+ * both, so that a cancellation never takes a call whose submission then fails.  With
+ * @only_first, fail if the callback function already has a request.  Any context.
  */
-int paxos_calls_add(struct paxos_call *call, struct list_head *requests)
+int paxos_calls_add(struct paxos_call *call, struct list_head *requests, bool only_first)
 {
 	struct paxos_calls *calls = &call->group->calls;
 	unsigned long flags;
-	int err = -ENODEV;
+	int err;
 
 	spin_lock_irqsave(&calls->lock, flags);
-	if (!is_refused(calls, &call->callback))
+	if (is_refused(calls, &call->callback))
+		err = -ENODEV;
+	else if (only_first && has_waiting(calls, call->callback.done))
+		err = -ENOBUFS;
+	else
 		err = paxos_queue_add(&call->group->queue, requests);
 	if (!err)
 		list_add_tail(&call->node, &calls->waiting);

@@ -36,7 +36,7 @@ struct paxos_calls {
 };
 
 void paxos_calls_init(struct paxos_calls *calls);
-int paxos_calls_add(struct paxos_call *call, struct list_head *requests);
+int paxos_calls_add(struct paxos_call *call, struct list_head *requests, bool only_first);
 void paxos_calls_answer(struct paxos_call *call);
 unsigned int paxos_calls_drop(struct paxos_group *group, const struct module *module);
 

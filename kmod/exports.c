@@ -27,6 +27,7 @@ EXPORT_SYMBOL_GPL(paxos_propose_async);
 EXPORT_SYMBOL_GPL(paxos_barrier_async);
 EXPORT_SYMBOL_GPL(paxos_cancel);
 EXPORT_SYMBOL_GPL(paxos_propose);
+EXPORT_SYMBOL_GPL(paxos_propose_sync);
 EXPORT_SYMBOL_GPL(paxos_barrier);
 EXPORT_SYMBOL_GPL(paxos_trim);
 EXPORT_SYMBOL_GPL(paxos_snapshot_installed);

@@ -48,7 +48,7 @@ struct paxos_group;
 
 /**
  * struct paxos_proposal - a value to propose
- * @value: the bytes to propose; copied before paxos_propose_async() returns
+ * @value: the bytes to propose; copied before the call returns
  * @length: 1..PAXOS_VALUE_MAX
  * @timeout: in jiffies, limited to PAXOS_TIMEOUT_MAX_MS; 0 means the default of ten seconds
  * @client: 0; or a client id, so that retries of @sequence through any node are
@@ -203,6 +203,7 @@ bool paxos_group_permits(struct paxos_group *group, struct net *net);
 int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *identity);
 int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 		  unsigned long timeout, u64 *slot);
+int paxos_propose_sync(struct paxos_group *group, const struct paxos_proposal *proposal, u64 *slot);
 int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *proposal,
 			gfp_t gfp, paxos_done_fn done, void *ctx);
 int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot);

@@ -187,6 +187,13 @@ static int call_propose(const struct context *context)
 	return paxos_propose(group, "value", 5, TIMEOUT, NULL);
 }
 
+static int call_propose_sync(const struct context *context)
+{
+	struct paxos_proposal proposal = { .value = "value", .length = 5, .timeout = TIMEOUT };
+
+	return paxos_propose_sync(group, &proposal, NULL);
+}
+
 static int call_barrier(const struct context *context)
 {
 	u64 slot;
@@ -261,6 +268,7 @@ static const struct {
 	{ WAIT, call_open },
 	{ WAIT, call_sync },
 	{ WAIT, call_propose },
+	{ WAIT, call_propose_sync },
 	{ WAIT, call_barrier },
 	{ WAIT, call_trim },
 	{ WAIT, call_installed },
