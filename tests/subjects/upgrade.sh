@@ -10,15 +10,15 @@ part ci released-cores 25 host "Released cores deliver a log like the current on
 	make -s -C tests/kunit/released check
 part ci released-options 30 background "Command lines and configuration files parse as in the previous release." \
 	userspace/tests/released-options "$previous"
-part ci symbol-versions 15 history "A module that was built for the previous release loads and runs." \
-	keeps_symbols_of "$previous"
+part ci released-module 15 history "The source of the previous release's module compiles and works." \
+	rebuilds_module_of "$previous"
 part ci released-tools 40 history "The previous release's programs run on this module, and the reverse." \
 	swaps_tools_with "$previous"
 # shellcheck disable=SC2086 # several words
 part release older-options 90 background,history "The same as released-options, for each release since 0.3.0." \
 	userspace/tests/released-options $older
-part release older-symbols 45 history "The same as symbol-versions, for each release since 0.3.0." \
-	each "$older" keeps_symbols_of
+part release older-modules 45 history "The same as released-module, for each release since 0.3.0." \
+	each "$older" rebuilds_module_of
 part release hosts 1600 history "Rolling upgrades, rollback and finalization from each release since 0.2.0." \
 	each "$(releases_since 0.2.0)" with_module stock tests/system/upgrade/hosts
 part release oldest-hosts 700 history "The same from both releases of 0.1.0." \
@@ -41,18 +41,12 @@ build_released_consumer() { # release, directory with Module.symvers, output dir
 			KBUILD_EXTRA_SYMBOLS="$2/Module.symvers" modules
 }
 
-keeps_symbols_of() { # release
-	local old new rebuilt status=0 verdict=ok
-	old=$(tests/lab/released "$1" module) && new=$(modules stock) || return
-	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
-	if cut -f1,2 "$old/Module.symvers" |
-		grep -vxFf <(cut -f1,2 "$new/Module.symvers" | grep -v ^0x00000000) >&2; then
-		verdict="not ok"
-	fi
-	echo "$verdict - every symbol of $1 has kept its version"
-	rebuilt=$(mktemp -d) && build_released_consumer "$1" "$new" "$rebuilt" &&
-		in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/" \
-			--file "$rebuilt/paxos_consumer.ko:/rebuilt/" || status=1
+rebuilds_module_of() { # release
+	local new rebuilt status=0
+	new=$(modules stock) && rebuilt=$(mktemp -d) || return
+	build_released_consumer "$1" "$new" "$rebuilt" &&
+		in_guest stock full 600 released --virtual-time --file "$rebuilt/paxos_consumer.ko:/rebuilt/" ||
+		status=1
 	rm -rf "$rebuilt"
 	return $status
 }

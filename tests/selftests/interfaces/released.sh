@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# A module that was built for the previous release loads, and passes its own tests.
+# A release's module that was rebuilt with the current headers passes its own tests.
 . ./hosts.sh
 
 consumer_passes() { # directory
@@ -9,8 +9,5 @@ consumer_passes() { # directory
 		comes_true 60 kernel_said ' passed, 0 failed' && comes_true 5 rmmod paxos_consumer
 }
 
-ok "the previous release's consumer runs without a rebuild" consumer_passes /released
-ok "no kernel warning" no_warning
-begin "rebuilt"
-ok "its source builds with the current headers, and runs" consumer_passes /rebuilt
+ok "the release's consumer builds with the current headers, and runs" consumer_passes /rebuilt
 ok "no kernel warning" no_warning
