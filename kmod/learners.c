@@ -3,8 +3,9 @@
  * Kernel learners, declared in include/linux/paxos.h.
  *
  * Each learner is a work item on the workqueue "paxos" or "paxos_storage", which the engine queues
- * when slots are delivered.  It reads the log from its own position, and passes one slot at a time
- * to its callbacks with no lock held.  The group keeps only the list of its learners.
+ * when slots are delivered or its need for a snapshot changes.  It reads the log from its own
+ * position, and passes one slot at a time to its callbacks with no lock held.  The group keeps only
+ * the list of its learners.
  *
  * A learner holds group->readers only during each read.  The teardown of a group therefore waits
  * for reads but not for callbacks, and the learner's next read fails with -ESHUTDOWN.
@@ -41,7 +42,7 @@ static void wake_learner(struct paxos_learner *learner)
 	mod_delayed_work(learner->queue, &learner->work, 0);
 }
 
-/* Run all learners, because new slots were delivered.  Process context. */
+/* Run all learners, because there may be news for them.  Process context. */
 void paxos_learners_wake(struct paxos_group *group)
 {
 	struct paxos_learners *learners = &group->learners;
@@ -116,16 +117,47 @@ static int as_errno(int result)
 	return result > 0 ? -EINVAL : result;
 }
 
+/* The slot that a snapshot must reach, if @learner has a callback for that; or 0. */
+static u64 snapshot_needed(struct paxos_learner *learner)
+{
+	struct paxos_published *published = &learner->group->published;
+	u64 slot;
+
+	if (!learner->ops->snapshot_needed)
+		return 0;
+	spin_lock(&published->lock);
+	slot = published->phase == PAXOS_PHASE_RUNNING ? published->view.snapshot : 0;
+	spin_unlock(&published->lock);
+	return slot;
+}
+
+/* Pass a result of snapshot_needed() to @learner, unless it has that already.  0 or -errno. */
+static int report_snapshot(struct paxos_learner *learner, u64 slot)
+{
+	int err = 0;
+
+	if (slot && slot != learner->snapshot)
+		err = as_errno(learner->ops->snapshot_needed(learner->ctx, slot));
+	if (!err)
+		learner->snapshot = slot;
+	return err;
+}
+
 /* Process the next slot.  Return 1 if there may be more, 0 if there is none, or -errno. */
 static int learn_one(struct paxos_learner *learner)
 {
+	/* Read this first, so that the slots that were delivered before it are not overtaken. */
+	u64 snapshot = snapshot_needed(learner);
 	struct paxos_chosen chosen;
 	u64 first;
 	int err;
 
 	err = paxos_learners_read(learner->group, learner->next, &chosen, &first);
 	if (err == PAXOS_NOT_YET)
-		return 0;
+		return report_snapshot(learner, snapshot);
+	/* Only a snapshot can replace a corrupt slot that the peers have trimmed. */
+	if (err == -EAGAIN)
+		return report_snapshot(learner, snapshot) ?: err;
 	if (err == -ESTALE) {
 		if (learner->ops->trimmed)
 			err = learner->ops->trimmed(learner->ctx, first);
@@ -151,11 +183,16 @@ static void unlist(struct paxos_learner *learner)
 	spin_unlock(&learner->group->learners.lock);
 }
 
-static void mark_ended(struct paxos_learner *learner)
+/* Return false if @learner had ended already. */
+static bool mark_ended(struct paxos_learner *learner)
 {
+	bool was_running;
+
 	raw_spin_lock_irq(&resume_lock);
+	was_running = !learner->ended;
 	WRITE_ONCE(learner->ended, true);
 	raw_spin_unlock_irq(&resume_lock);
+	return was_running;
 }
 
 static void learn_work(struct work_struct *work)
@@ -177,8 +214,7 @@ static void learn_work(struct work_struct *work)
 	} else if (more == -EAGAIN) {
 		/* A callback deferred the slot, or the slot is temporarily unreadable. */
 		queue_delayed_work(learner->queue, &learner->work, RETRY_DELAY);
-	} else if (more < 0) {
-		mark_ended(learner);
+	} else if (more < 0 && mark_ended(learner)) {
 		if (learner->ops->stopped)
 			learner->ops->stopped(learner->ctx, more);
 		else
@@ -198,7 +234,7 @@ static bool belongs_to(const void *object, const struct module *module)
 
 	return paxos_within(learner, module) || paxos_within(ops, module) ||
 	       paxos_within(ops->value, module) || paxos_within(ops->trimmed, module) ||
-	       paxos_within(ops->stopped, module);
+	       paxos_within(ops->stopped, module) || paxos_within(ops->snapshot_needed, module);
 }
 
 /* On return, no callback is running or will run again, and @learner is in no list. */
@@ -277,6 +313,7 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	learner->queue = READ_ONCE(group->pins.storage) ? paxos_storage_workqueue :
 							  paxos_workqueue;
 	learner->next = from;
+	learner->snapshot = 0;
 	learner->ended = false;
 	spin_lock(&learners->lock);
 	if (learners->closed) {
@@ -294,7 +331,7 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 }
 
 /**
- * paxos_learn_resume - immediately retry a slot that a learner deferred with -EAGAIN
+ * paxos_learn_resume - immediately repeat a learner's callback that returned -EAGAIN
  * @learner: a learner; nothing happens unless it is running
  *
  * Context: any.

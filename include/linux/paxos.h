@@ -243,15 +243,23 @@ struct paxos_learned {
  * @stopped: the learner has stopped.  The error is -ESHUTDOWN (the group was deleted), the result
  *	of another callback, or the error from reading a slot.  This is the last call, and is not
  *	made if paxos_learn_stop() came first
+ * @snapshot_needed: the node lacks slots that its peers have trimmed, and the learner has consumed
+ *	all that it can read.  Obtain a snapshot through @slot or later, and report it with
+ *	paxos_snapshot_installed(), here or from another task.  @trimmed follows if that passes
+ *	the learner's position, as it does if the node skips by itself because of `retain`.
+ *	Return 0 to be called again only when @slot changes, or -EAGAIN as for @value.  Any other
+ *	error stops the learner
  *
  * The callbacks run one at a time, in process context, with no lock held.  They may sleep and may
  * propose, but must not call paxos_learn_stop().  A positive result stops the learner with -EINVAL.
  * Without @trimmed, a trimmed slot stops it with -ESTALE.  Without @stopped, the error is logged.
+ * Without @snapshot_needed, the learner waits until something else installs a snapshot.
  */
 struct paxos_learner_ops {
 	int (*value)(void *ctx, const struct paxos_learned *learned);
 	int (*trimmed)(void *ctx, u64 first);
 	void (*stopped)(void *ctx, int err);
+	int (*snapshot_needed)(void *ctx, u64 slot);
 };
 
 /**
@@ -270,6 +278,7 @@ struct paxos_learner {
 	struct delayed_work work;
 	struct workqueue_struct *queue;
 	u64 next;
+	u64 snapshot;			/* the slot that snapshot_needed() has accepted */
 	bool ended;
 };
 

@@ -79,8 +79,12 @@ void paxos_publish(struct paxos_group *group)
 	/* When the phase changes, the replayed slots become readable. */
 	wake_learners |= published->phase != group->phase;
 	group->viewed = !advance_view(group, published);
-	if (group->viewed)
+	if (group->viewed) {
+		u64 snapshot = published->view.snapshot;
+
 		publish_all(group, published);
+		wake_learners |= published->view.snapshot != snapshot;
+	}
 	published->published_us = group->now_us;
 	spin_unlock(&published->lock);
 	if (group->viewed)

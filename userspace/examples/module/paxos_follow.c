@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Counts the values in a group's log.  The module can be loaded before the group starts, resumes at
- * its position after each restart, and refuses another log under the same name.  It proposes a
- * greeting whenever it attaches, and can be unloaded without a quorum.
+ * its position after each restart, and refuses another log under the same name.  It skips the slots
+ * that its node can no longer get.  It proposes a greeting whenever it attaches, and can be
+ * unloaded without a quorum.
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
@@ -45,6 +46,22 @@ static int on_trimmed(void *ctx, u64 first)
 	return 0;
 }
 
+/*
+ * The peers have trimmed slots that this node lacks.  A state machine would first fetch a peer's
+ * state.  The counter does without it, and on_trimmed() then reports the gap.  This discards the
+ * node's older slots for its other readers too.
+ */
+static int on_snapshot_needed(void *group, u64 slot)
+{
+	int err = paxos_snapshot_installed(group, slot);
+
+	/* With `kernel = machine`, the node skips by itself. */
+	if (!err || err == -EPERM)
+		return 0;
+	pr_warn_ratelimited("cannot skip past slot %llu yet: error %d\n", slot, err);
+	return -EAGAIN;
+}
+
 /* A callback must not stop its learner, so the thread does that. */
 static void on_stopped(void *ctx, int err)
 {
@@ -57,6 +74,7 @@ static const struct paxos_learner_ops ops = {
 	.value = on_value,
 	.trimmed = on_trimmed,
 	.stopped = on_stopped,
+	.snapshot_needed = on_snapshot_needed,
 };
 
 static void greeted(void *ctx, int err, u64 slot)
@@ -93,6 +111,7 @@ static void follow(struct paxos_group *group)
 	int err;
 
 	stopped = false;
+	learner.ctx = group;
 	if (!is_our_log(group) || paxos_learn_start(group, next, &learner))
 		return;
 	err = paxos_propose_async(group, &greeting, GFP_KERNEL, greeted, NULL);
