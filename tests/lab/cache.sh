@@ -29,6 +29,13 @@ distribution() {
 	esac
 }
 
+mirror() { # [-security]: the archive that this machine's own release comes from
+	local codename
+	codename=$(. /etc/os-release && echo "$VERSION_CODENAME")${1-}
+	apt-get indextargets --format '$(REPO_URI)' "Codename: $codename" \
+		"Component: main" "Identifier: Packages" | head -n 1
+}
+
 release_table=$(realpath "$(dirname "${BASH_SOURCE[0]}")")/releases
 release_commit() { awk -v version="$1" '$1 == version { print $2 }' "$release_table"; }
 release_names() { awk '/^[0-9]/ { print $1 }' "$release_table"; }

@@ -18,13 +18,6 @@ set -euo pipefail
 lab=$(cd "$(dirname "$0")" && pwd)
 . "$lab/cache.sh"
 
-mirror() { # [-security]: the archive that this machine's own release comes from
-	local codename
-	codename=$(. /etc/os-release && echo "$VERSION_CODENAME")${1-}
-	apt-get indextargets --format '$(REPO_URI)' "Codename: $codename" \
-		"Component: main" "Identifier: Packages" | head -n 1
-}
-
 # What apt must be told there: the machine's proxies; that a mirror's Release
 # file may be past its date; and that no list but main's packages is wanted.
 apt_configuration() {

@@ -16,6 +16,9 @@
 #	kernel.sh clang		only headers: those of linux-source, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
 #	kernel.sh ynl		only tools/net/ynl and its schemas, from Debian's linux-source-6.12
+#	kernel.sh kconfig-RELEASE
+#				only Kconfig and its input from that Debian release's linux-source,
+#				and Debian's configurations as config.amd64 and config.arm64
 #	kernel.sh kunit		only a source tree, in which run-in-uml and system/built-in build
 #
 # A kernel's directory contains a file `env` for other scripts to source:
@@ -223,6 +226,23 @@ make_ynl() { # final
 		linux-source-6.12/{MAINTAINERS,Documentation/netlink,tools/net/ynl}
 }
 
+make_kconfig() { # final, Debian's release
+	local source arch
+	echo "deb [check-valid-until=no] $(mirror) $2 main" >"$work/sources.list"
+	source=$(apt_for amd64 cache depends linux-source | grep -oP 'Depends: \Klinux-source-.*') ||
+		die "the mirror has no linux-source for $2"
+	say "fetching $source"
+	unpack_packages amd64 "$work/root" "$source"
+	mkdir "$work/out"
+	tar -xf "$work/root/usr/src/$source".tar.* -C "$work/out" --strip-components=1 --wildcards \
+		'*/Kconfig*' '*/Makefile*' "$source/scripts" '*/linux/cgroup-defs.h'
+	for arch in amd64 arm64; do
+		unpack_packages $arch "$work/root" "${source/source/config}"
+		xz -dc "$work"/root/usr/src/linux-config-*/"config.${arch}_none_$arch.xz" \
+			>"$work/out/config.$arch"
+	done
+}
+
 # The largest groups of drivers are half of the source, and only their Kconfig files are needed.
 make_kunit() { # final
 	say "unpacking $tarball"
@@ -270,6 +290,8 @@ source)
 	cached "source-$version" make_source ;;
 ynl)
 	cached ynl-6.12 make_ynl ;;
+kconfig-*)
+	cached "$1" make_kconfig "${1#kconfig-}" ;;
 kunit)
 	version=$(source_version)
 	cached "kunit-tree-$version" make_kunit ;;

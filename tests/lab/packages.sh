@@ -4,7 +4,8 @@
 # Unpack packages of any architecture without installing them, and without root.  Source this after
 # cache.sh; it works in $work.
 
-# Use private package lists, because those of the host may be outdated or missing.
+# Use private package lists, because those of the host may be outdated or missing.  They are
+# those of the host's sources, or of $work/sources.list if that exists.
 apt_for() { # architecture, get|cache, arguments...
 	local state=$work/apt-$1
 	if [ ! -d "$state" ]; then
@@ -17,6 +18,9 @@ apt_for() { # architecture, get|cache, arguments...
 			Dir { State "$state"; State::status "/dev/null"; };
 			Dir { Cache "$state"; Cache::pkgcache "pkgcache.bin"; };
 		END
+		[ ! -e "$work/sources.list" ] ||
+			echo "Dir::Etc { SourceList \"$work/sources.list\"; SourceParts \"/dev/null\"; };" \
+				>>"$state/apt.conf"
 		apt_for "$1" get update >&2 || say "some package lists are missing; check /etc/apt"
 	fi
 	LC_ALL=C "apt-$2" -qq -c "$state/apt.conf" "${@:3}"

@@ -18,6 +18,8 @@ part release kcsan 900 - "KCSAN reports no data race on four CPUs, except a plan
 part release kunit-uml 400 - "The KUnit suites pass in User-mode Linux, and fail with a mutant." uml_suites
 part release built-in 900 docs "Builds inside a Linux tree, and a kernel with built-in callers boots." \
 	tests/system/built-in
+part release kconfig 200 - "Kconfig is right for Debian's configurations, from Linux 5.10 to unstable." \
+	tests/system/kconfig
 part release toolchains 400 +toolchains "Builds with clang, musl and _FORTIFY_SOURCE=3." other_toolchains
 part release stock-oldest 200 - "The modules build for the oldest 6.1 in Debian 12's archive." \
 	builds_for stock-oldest
