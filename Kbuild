@@ -48,7 +48,7 @@ paxos-y += $(addprefix kmod/core/format/, \
 	clients.o config.o datagram.o dedup.o entry.o message.o parity.o record.o report.o \
 	sector.o summary.o superblock.o table.o)
 paxos-y += $(addprefix kmod/core/transport/, \
-	channel.o congestion.o fragment.o inbox.o lane.o path.o)
+	channel.o congestion.o fragment.o inbox.o lane.o offload.o path.o)
 paxos-y += $(addprefix kmod/core/state/, \
 	durable.o effects.o health.o peers.o slots.o timers.o watermark.o)
 paxos-y += $(addprefix kmod/core/consensus/, \

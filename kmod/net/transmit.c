@@ -131,9 +131,19 @@ static int send_singly(struct paxos_group *group, const struct paxos_address *to
 /* GSO is tried again this long after a failure, because the route may have changed. */
 #define NO_GSO_US	USEC_PER_SEC
 
+/* Return the mask of the receivers to which @burst is sent with UDP segmentation offload (GSO). */
+static u32 pick_gso(struct paxos_group *group, const struct paxos_burst *burst)
+{
+	struct paxos_transmit *transmit = &group->transmit;
+
+	if (group->now_us - transmit->no_gso_us >= NO_GSO_US)
+		transmit->no_gso = 0;
+	return paxos_paths_may_segment(transmit->paths, burst, group->now_us) & ~transmit->no_gso;
+}
+
 /*
- * Send the built datagrams to @member in one call, using UDP segmentation offload (GSO).  Return
- * false if they must be sent one at a time, for example because the device has no checksum offload.
+ * Send the built datagrams to @member in one call, using GSO.  Return false if they must be sent
+ * one at a time, for example because the device has no checksum offload.
  */
 static bool send_gso(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
 {
@@ -142,9 +152,8 @@ static bool send_gso(struct paxos_group *group, u32 member, enum paxos_traffic t
 	size_t size = 0;
 	int sent;
 
-	if (group->now_us - transmit->no_gso_us >= NO_GSO_US)
-		transmit->no_gso = 0;
-	if (count <= 1 || transmit->no_gso & (1u << member))
+	/* A silent node has built none. */
+	if (!count)
 		return false;
 	for (i = 0; i < count; i++)
 		size += datagram_size(&transmit->part[i * PAXOS_DATAGRAM_PARTS]);
@@ -168,14 +177,15 @@ static bool send_gso(struct paxos_group *group, u32 member, enum paxos_traffic t
 	return false;
 }
 
-/* Send the built datagrams to @member. */
-static void send_to_member(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
+/* Send the built datagrams to @member, if possible with @gso. */
+static void send_to_member(struct paxos_group *group, u32 member, bool gso,
+			   enum paxos_traffic traffic)
 {
 	const struct paxos_address *to = &group->transmit.address[member];
 	struct paxos_endpoint endpoint;
 	int err;
 
-	if (!to->sa.sa_family || send_gso(group, member, traffic))
+	if (!to->sa.sa_family || (gso && send_gso(group, member, traffic)))
 		return;
 	err = send_singly(group, to, traffic);
 	if (err)
@@ -295,7 +305,7 @@ static void send_burst(struct paxos_group *group, const struct paxos_burst *burs
 		if (queued)
 			paxos_paths_sent(group->transmit.paths, burst, all, counter, group->now_us);
 		for (; all; all &= all - 1)
-			send_to_member(group, __ffs(all),
+			send_to_member(group, __ffs(all), burst->segmented & BIT(__ffs(all)),
 				       traffic_of(group, __ffs(all), burst->type));
 		if (burst->type == PAXOS_HELLO && paxos_peers_standby(group, hdr.to, &standby))
 			send_singly(group, &standby, PAXOS_TRAFFIC_CONTROL);
@@ -390,6 +400,7 @@ void paxos_transmit_due(struct paxos_group *group)
 		paxos_paths_rekey(transmit->paths);
 	}
 	while (paxos_paths_next(transmit->paths, group->now_us, &burst)) {
+		burst.segmented = pick_gso(group, &burst);
 		send_burst(group, &burst, true);
 		if (burst.length <= PAXOS_FRAG_SIZE)
 			continue;

@@ -115,6 +115,12 @@ static void drop_resolved(struct paxos_lane *lane)
 		lane->flight_head++;
 }
 
+/* Does the mask @datagrams cover all of the segmented send @flight? */
+static bool is_whole_send(const struct paxos_inflight *flight, u32 datagrams)
+{
+	return datagrams == paxos_frags_mask(flight->segments);
+}
+
 /* Treat the datagrams in mask @lost of @flight as lost, and queue their fragments again. */
 static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 			 struct paxos_inflight *flight, u32 lost, u64 now_us)
@@ -126,6 +132,16 @@ static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 	count_resolved(path, count, true);
 	if (out)
 		paxos_lane_resend(lane, flight->index, lost << flight->first & out->unacked);
+	if (!flight->segments) {
+		paxos_offload_count_singles(&path->offload, count, true);
+	} else if (is_whole_send(flight, lost)) {
+		paxos_offload_lost(&path->offload, flight->sent_us, now_us);
+		/* Like a lost MTU probe, a send that tests the offload does not show congestion. */
+		if (!path->offload.works) {
+			path->congestion.in_flight -= count * flight->bytes;
+			return;
+		}
+	}
 	if (is_bulk(path, lane) &&
 	    !paxos_congestion_lost(&path->congestion, &lane->rtt, count * flight->bytes,
 				   flight->sent_us, now_us))
@@ -136,7 +152,7 @@ static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 
 /* Record that @burst, a part of message @lane->next, was sent with counters from @counter on. */
 void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
-		     const struct paxos_burst *burst, u64 counter, u64 now_us)
+		     const struct paxos_burst *burst, bool segmented, u64 counter, u64 now_us)
 {
 	u32 datagrams = paxos_frags_mask(burst->count), index = lane->next;
 	struct paxos_outgoing *out = paxos_lane_at(lane, index);
@@ -173,7 +189,10 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 		.index = index,
 		.bytes = paxos_wire_bytes(out->size),
 		.first = burst->first,
+		.segments = segmented ? burst->count : 0,
 	};
+	if (segmented)
+		paxos_offload_sent(&path->offload, now_us);
 	if (burst->bulk)
 		paxos_congestion_sent(&path->congestion, burst->count * flight->bytes, now_us);
 }
@@ -235,6 +254,10 @@ static void mark_acked(struct paxos_path *path, struct paxos_lane *lane,
 	struct paxos_outgoing *out = message_of(lane, flight);
 	u32 count = port_popcount(acked);
 
+	if (!flight->segments)
+		paxos_offload_count_singles(&path->offload, count, false);
+	else if (is_whole_send(flight, flight->pending))
+		paxos_offload_arrived(&path->offload, flight->sent_us);
 	flight->pending &= ~acked;
 	count_resolved(path, count, false);
 	if (out) {

@@ -56,7 +56,7 @@ void paxos_lane_clear(struct paxos_path *path, struct paxos_lane *lane);
 void paxos_lane_resend(struct paxos_lane *lane, u32 index, u32 frags);
 struct paxos_outgoing *paxos_lane_next(struct paxos_lane *lane);
 void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
-		     const struct paxos_burst *burst, u64 counter, u64 now_us);
+		     const struct paxos_burst *burst, bool segmented, u64 counter, u64 now_us);
 u32 paxos_acked_mask(const struct paxos_wire_ack *ack, u32 counter);
 u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_wire_ack *ack, u64 now_us);

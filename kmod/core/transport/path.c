@@ -2,7 +2,7 @@
 /*
  * The scheduler of the transport.  This file decides which datagrams may be sent to which peers,
  * and connects the parts of a path: lane.c sends and detects loss, inbox.c receives, congestion.c
- * keeps the window, and channel.c adds channel messages.
+ * keeps the window, offload.c judges segmentation offload, and channel.c adds channel messages.
  *
  * A peer of version 0.1.0 sends no ACKs.  Its path has no window, and keeps the newest bulk
  * messages only to answer MISSING.
@@ -412,6 +412,18 @@ bool paxos_paths_next(struct paxos_paths *paths, u64 now_us, struct paxos_burst 
 	return false;
 }
 
+/* The mask of the receivers to which @burst may be sent with segmentation offload. */
+u32 paxos_paths_may_segment(const struct paxos_paths *paths, const struct paxos_burst *burst,
+			    u64 now_us)
+{
+	u32 allowed = 0, member;
+
+	for_each_member(member, burst->count > 1 ? burst->to : 0)
+		set_member(&allowed, member,
+			   paxos_offload_allowed(&paths->path[member]->offload, now_us));
+	return allowed;
+}
+
 /*
  * An unfragmented message for @member, whose id is @node, has room for an acknowledgment.  Returns
  * true if one is worth sending, and was written to @ack.
@@ -454,7 +466,7 @@ void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst
 			paxos_lane_retire(path, lane);
 			continue;
 		}
-		paxos_lane_sent(path, lane, burst, counter, now_us);
+		paxos_lane_sent(path, lane, burst, burst->segmented >> member & 1, counter, now_us);
 		if (!is_reliable(path) && burst->frags == 1 && lane->head + 1 == lane->tail)
 			paxos_lane_retire(path, lane);
 		update_masks(paths, member);

@@ -25,6 +25,7 @@
 
 #include "channel.h"
 #include "inbox.h"
+#include "offload.h"
 
 #define PAXOS_CONTROL_MAX	256u		/* most control messages queued for one peer */
 #define PAXOS_BULK_RESERVE	128u		/* bulk messages that one flush may add */
@@ -51,6 +52,7 @@ struct paxos_inflight {
 	u32 index;			/* index of the message in its lane */
 	u16 bytes;			/* wire size of each datagram */
 	u8 first;			/* number of the first fragment */
+	u8 segments;			/* datagrams, if they were sent with offload; else 0 */
 };
 
 /*
@@ -90,6 +92,7 @@ struct paxos_path {
 	struct paxos_lane control, bulk;
 	struct paxos_lazy_notice lazy;
 	struct paxos_congestion congestion;
+	struct paxos_offload offload;
 	u32 waiting_bytes;		/* bytes of bulk messages that were never sent */
 	u32 started_bytes;		/* bytes of the other bulk messages, until consumed */
 	u32 last_bulk;			/* number of the newest bulk message; 0: a new stream */
@@ -135,6 +138,7 @@ struct paxos_paths {
 /* Datagrams to be sent: @count fragments of one message, from number @first on. */
 struct paxos_burst {
 	u32 to;				/* mask of the receivers */
+	u32 segmented;			/* those that get it with offload; set by the caller */
 	u32 message;			/* message number */
 	const u8 *body;			/* the whole message */
 	u16 length, size, after;	/* as in struct paxos_outgoing */
@@ -184,6 +188,8 @@ u32 paxos_paths_number(struct paxos_paths *paths);
 u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_buf *body, u32 length,
 		     u64 now_us);
 bool paxos_paths_next(struct paxos_paths *paths, u64 now_us, struct paxos_burst *burst);
+u32 paxos_paths_may_segment(const struct paxos_paths *paths, const struct paxos_burst *burst,
+			    u64 now_us);
 bool paxos_paths_ack(struct paxos_paths *paths, u32 member, u16 node, u64 now_us,
 		     struct paxos_wire_ack *ack);
 void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst, u32 to,

@@ -24,10 +24,12 @@ struct net_link {
 	u64 lose, late;			/* bit n is about the nth bulk datagram from now */
 	u32 late_us;
 	u32 lose_one_in;		/* bulk datagrams, at random; 0: none */
+	u32 lose_segmented_one_in;	/* whole segmented sends; 0: none */
 	u32 datagram_us;		/* a bulk datagram occupies the link for so long */
 	struct net_link *bottleneck;	/* bulk datagrams wait in that link's queue instead */
 
 	u32 bulk, control, acks, missing;	/* datagrams that were sent */
+	u32 segmented, unsegmented;	/* bursts of several datagrams, with and without offload */
 	u32 burst, largest_burst;	/* bulk datagrams that were sent at one instant */
 	u64 sent_us;			/* of the last tracked datagram */
 	u64 free_us;
@@ -41,6 +43,7 @@ struct net_host {
 	u64 counter;
 	u32 key;
 	bool stalled;			/* it consumes nothing, as with a slow disk */
+	bool offloads;			/* it uses segmentation offload where a path allows that */
 	bool advertises_nothing;	/* like version 0.2.0 */
 	u32 no_memory;			/* datagrams that it dropped for that reason */
 	struct net_link to[HOSTS];

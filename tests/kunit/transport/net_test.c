@@ -140,18 +140,37 @@ static void send_datagram(struct net *net, u8 from, u8 to, const struct paxos_bu
 	post(net, packet);
 }
 
+static void send_burst(struct net *net, u8 from, u8 to, const struct paxos_burst *burst)
+{
+	struct net_link *link = &net->host[from].to[to];
+	u32 i;
+
+	if (burst->segmented & paxos_bit(to)) {
+		link->segmented++;
+		if (link->lose_segmented_one_in && !(link->segmented % link->lose_segmented_one_in))
+			return;
+	} else {
+		link->unsegmented += burst->count > 1;
+	}
+	for (i = 0; i < burst->count; i++)
+		send_datagram(net, from, to, burst, i);
+}
+
 static void transmit(struct net *net, u8 from)
 {
 	struct net_host *host = &net->host[from];
 	struct paxos_burst burst;
-	u32 left = BURSTS_MAX, i;
+	u32 left = BURSTS_MAX;
 	u8 to;
 
 	while (paxos_paths_next(&host->paths, net->now_us, &burst)) {
 		KUNIT_ASSERT_TRUE_MSG(net->test, --left, "host %u sends without end", from);
+		if (host->offloads)
+			burst.segmented = paxos_paths_may_segment(&host->paths, &burst,
+								  net->now_us);
 		for (to = 0; to < HOSTS; to++)
-			for (i = 0; burst.to & paxos_bit(to) && i < burst.count; i++)
-				send_datagram(net, from, to, &burst, i);
+			if (burst.to & paxos_bit(to))
+				send_burst(net, from, to, &burst);
 		paxos_paths_sent(&host->paths, &burst, burst.to, host->counter + 1, net->now_us);
 		host->counter += burst.count;
 	}

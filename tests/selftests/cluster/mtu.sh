@@ -3,6 +3,7 @@
 # Paths that carry less than their ends: node 3 is behind a router, on a link of its own, and
 # who sends too much there may or may not be told.  Run it in virtual time: on a busy host,
 # heartbeats and retransmissions would inflate the datagram counts.
+# Before that, paths that lose segmented sends and carry single datagrams.
 
 # The host is the router.  All other links carry 9000 bytes.
 build_path() {
@@ -119,9 +120,46 @@ over() { # family
 	ok "stop" stop_cluster 3
 }
 
+# Only a segmented send is an IPv4 packet of 2048 bytes or more.
+drop_segmented_sends() {
+	local i
+	for i in 1 2 3; do
+		echo "qdisc add dev v$i root handle 1: prio bands 4 priomap" 3{,,,}{,,,}
+		echo "qdisc add dev v$i parent 1:4 netem loss 100%"
+		echo "filter add dev v$i protocol ip parent 1: prio 1 u32 match u16 0 0xf800 at 2 flowid 1:1"
+		echo "filter add dev v$i protocol arp parent 1: prio 2 u32 match u8 0 0 flowid 1:1"
+	done | tc -batch -
+}
+
+# Start a group, and print the microseconds that 30 values of 32 KiB take through a follower.
+time_large_values() { # the most segments in one packet
+	local i began
+	for i in 1 2 3; do at $i ip link set eth0 gso_max_segs "$1" || return; done
+	{ format_disks 3 --size 16M && start_cluster 3 && led_from_before; } >/dev/null || return
+	lines_of "$(printf '%32765s' large)" 30 >/tmp/lines
+	began=${EPOCHREALTIME/./}
+	px 3 propose kv --lines </tmp/lines >/dev/null && echo $((${EPOCHREALTIME/./} - began))
+}
+
+faulty_offload_costs_little() {
+	local off on
+	drop_segmented_sends && netem 3 delay 1ms &&
+		off=$(time_large_values 1) && stop_cluster 3 && on=$(time_large_values 65535) || return
+	echo "# 30 values of 32 KiB: $off us without offload, $on us with a faulty one" | tee /tmp/offload
+	((on <= 2 * off))
+}
+
+offload_returns() {
+	hear_icmp && netem 3 off && sleep 1 && comes_true 5 sends_in_bursts && stop_cluster 3
+}
+
 . ./devices.sh
 devices_up 3
 network_up 3
+ok "if segmented sends vanish, values take at most twice as long as without offload" \
+	faulty_offload_costs_little
+cat /tmp/offload
+ok "offload is used again once the path carries it" offload_returns
 ok "a router in front of node 3" build_path
 over 4
 over 6
