@@ -228,6 +228,8 @@ struct paxos_net {
 extern struct workqueue_struct *paxos_groups_workqueue;
 /* Runs kernel learners, which may block for any reason, and expensive announcements. */
 extern struct workqueue_struct *paxos_workqueue;
+/* Runs state machines at high priority, which paxos_priority_begin_work() limits. */
+extern struct workqueue_struct *paxos_callback_workqueue;
 /* Runs the learners of groups that back storage, which must not wait for memory. */
 extern struct workqueue_struct *paxos_storage_workqueue;
 /*

@@ -18,6 +18,7 @@
 
 struct workqueue_struct *paxos_groups_workqueue;
 struct workqueue_struct *paxos_workqueue;
+struct workqueue_struct *paxos_callback_workqueue;
 struct workqueue_struct *paxos_storage_workqueue;
 struct workqueue_struct *paxos_diskwork_workqueue;
 

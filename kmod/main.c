@@ -42,19 +42,44 @@ static struct pernet_operations paxos_net_ops = {
 	.size = sizeof(struct paxos_net),
 };
 
+/* All are unbound.  They are destroyed in this order. */
+static const struct {
+	struct workqueue_struct **queue;
+	const char *name;
+	unsigned int flags;
+} workqueues[] = {
+	/*
+	 * First, because a group's teardown stops work on the other queues.  Freezable: if the
+	 * host slept while a group starts, the disk could change after it was read.
+	 */
+	{ &paxos_groups_workqueue, "paxos_groups", WQ_FREEZABLE },
+	{ &paxos_workqueue, "paxos", 0 },
+	{ &paxos_callback_workqueue, "paxos_callbacks", WQ_HIGHPRI },
+	{ &paxos_storage_workqueue, "paxos_storage", WQ_MEM_RECLAIM },
+	{ &paxos_diskwork_workqueue, "paxos_chores", WQ_MEM_RECLAIM },
+	/*
+	 * Freezable, so that a hibernating host writes to no file.  Like the loop driver's queue,
+	 * they lack WQ_MEM_RECLAIM, because a file system may wait for work that lacks it too.
+	 */
+	{ &paxos_file_workqueue, "paxos_file", WQ_FREEZABLE | WQ_HIGHPRI },
+	{ &paxos_confined_file_workqueue, "paxos_confined", WQ_FREEZABLE },
+};
+
+static int create_workqueues(void)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(workqueues); i++) {
+		*workqueues[i].queue = alloc_workqueue("%s", WQ_UNBOUND | workqueues[i].flags, 0,
+						       workqueues[i].name);
+		if (!*workqueues[i].queue)
+			return -ENOMEM;
+	}
+	return 0;
+}
+
 static void destroy_workqueues(void)
 {
-	/* This queue goes first, because a group's teardown stops work on the other queues. */
-	if (paxos_groups_workqueue)
-		destroy_workqueue(paxos_groups_workqueue);
-	if (paxos_workqueue)
-		destroy_workqueue(paxos_workqueue);
-	if (paxos_storage_workqueue)
-		destroy_workqueue(paxos_storage_workqueue);
-	if (paxos_diskwork_workqueue)
-		destroy_workqueue(paxos_diskwork_workqueue);
-	if (paxos_file_workqueue)
-		destroy_workqueue(paxos_file_workqueue);
+	for (size_t i = 0; i < ARRAY_SIZE(workqueues) && *workqueues[i].queue; i++)
+		destroy_workqueue(*workqueues[i].queue);
 	/* Built-in callers remain after a failed initialization; see paxos_machine_open(). */
 	paxos_workqueue = NULL;
 }
@@ -66,22 +91,8 @@ static int __init paxos_init(void)
 
 	if (err)
 		return err;
-	err = -ENOMEM;
-	/*
-	 * Freezable: if the host slept while a group starts, the disk could change after it was
-	 * read.
-	 */
-	paxos_groups_workqueue = alloc_workqueue("paxos_groups", WQ_UNBOUND | WQ_FREEZABLE, 0);
-	paxos_workqueue = alloc_workqueue("paxos", WQ_UNBOUND, 0);
-	paxos_storage_workqueue = alloc_workqueue("paxos_storage", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	paxos_diskwork_workqueue = alloc_workqueue("paxos_chores", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	/*
-	 * Freezable, so that a hibernating host writes to no file.  Like the loop driver's queue,
-	 * it lacks WQ_MEM_RECLAIM, because a file system may wait for work that lacks it too.
-	 */
-	paxos_file_workqueue = alloc_workqueue("paxos_file", WQ_UNBOUND | WQ_FREEZABLE, 0);
-	if (!paxos_groups_workqueue || !paxos_workqueue || !paxos_storage_workqueue ||
-	    !paxos_diskwork_workqueue || !paxos_file_workqueue)
+	err = create_workqueues();
+	if (err)
 		goto destroy_workqueues;
 	/* Register as a pernet device, so that sockets close before the namespace's devices go. */
 	err = register_pernet_device(&paxos_net_ops);

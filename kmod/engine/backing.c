@@ -25,7 +25,7 @@
 #include "../disk/journal.h"
 #include "backing.h"
 
-struct workqueue_struct *paxos_file_workqueue;
+struct workqueue_struct *paxos_file_workqueue, *paxos_confined_file_workqueue;
 
 /* Watch the current task's file @fd, unless that is negative. */
 int paxos_backing_open(struct paxos_backing *backing, int fd, struct netlink_ext_ack *extack)
@@ -173,7 +173,7 @@ static void submit_write(void *data, struct bio *bio)
 	spin_lock(&writer->lock);
 	bio_list_add(&writer->bios, bio);
 	spin_unlock(&writer->lock);
-	queue_work(paxos_file_workqueue, &writer->work);
+	queue_work(writer->queue, &writer->work);
 }
 
 /* Returns 1 if @file holds the current superblock of @journal, 0 if not, or a negative error. */
@@ -232,12 +232,13 @@ static int open_writer(struct paxos_file_writer *writer, struct file *file)
  * paxos_backing_start() - take over all writes of a journal, if it is in the watched file
  * @backing: from paxos_backing_open()
  * @journal: open journal that has not been written yet
+ * @confined: the group belongs to a container
  *
  * Called in a kernel thread.  paxos_backing_confirm() must follow paxos_journal_begin().
  *
  * Return: 0, also if the journal keeps writing to its device, or a negative error.
  */
-int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal)
+int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal, bool confined)
 {
 	struct paxos_file_writer *writer = &backing->writer;
 	struct file *file = backing->file;
@@ -256,6 +257,7 @@ int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *jou
 	err = open_writer(writer, file) ?: sync_file(writer, 1) ?: commit_block_moves(writer);
 	if (err)
 		return err;
+	writer->queue = confined ? paxos_confined_file_workqueue : paxos_file_workqueue;
 	paxos_journal_set_writer(journal, submit_write, writer);
 	pr_info("%s: commits use %s\n", paxos_journal_device(journal),
 		writer->flags & IOCB_DIRECT ? "direct I/O if the file system allows it" : "fsync");

@@ -17,7 +17,8 @@
 
 struct paxos_journal;
 
-extern struct workqueue_struct *paxos_file_workqueue;
+/* The first has high priority, like the engines.  The second is for the groups of containers. */
+extern struct workqueue_struct *paxos_file_workqueue, *paxos_confined_file_workqueue;
 
 /* The journal's error once the file is deleted.  No block device reports it. */
 #define PAXOS_BACKING_DELETED	(-EIDRM)
@@ -29,6 +30,7 @@ struct paxos_file_writer {
 	int flags;			/* IOCB_*; without IOCB_DSYNC, an fsync follows */
 	spinlock_t lock;		/* protects @bios; process context */
 	struct bio_list bios;		/* at most a batch and one synchronous write */
+	struct workqueue_struct *queue;
 	struct work_struct work;
 };
 
@@ -39,7 +41,8 @@ struct paxos_backing {
 };
 
 int paxos_backing_open(struct paxos_backing *backing, int fd, struct netlink_ext_ack *extack);
-int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal);
+int paxos_backing_start(struct paxos_backing *backing, struct paxos_journal *journal,
+			bool confined);
 int paxos_backing_confirm(struct paxos_backing *backing, struct paxos_journal *journal);
 void paxos_backing_close(struct paxos_backing *backing, struct paxos_journal *journal);
 

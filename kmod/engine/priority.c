@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Priority: raises the engine threads above ordinary tasks, within a CPU budget.
+ * Priority: raises the engine threads and callbacks above ordinary tasks, within a CPU budget.
  *
  * Every commit waits for several engines, so an engine should not wait for a CPU.  However,
  * anyone who can send datagrams to it decides how much work it has.  The engines on one CPU
@@ -11,9 +11,14 @@
  *
  * The nice values are ones that an administrator is unlikely to choose.  A thread that was given
  * any other value, or another scheduling policy, is left alone.  So is the thread of a container.
+ *
+ * The callbacks of other modules run in workers of high priority, and can take any time.  They have
+ * a smaller budget of their own, so that they starve neither the host nor the engines.  The writer
+ * of a journal in a file needs none, because it only does what its engine has submitted.
  */
 #include <linux/atomic.h>
 #include <linux/jiffies.h>
+#include <linux/ktime.h>
 #include <linux/log2.h>
 #include <linux/minmax.h>
 #include <linux/percpu.h>
@@ -36,6 +41,7 @@ static const s8 nice_throttled[] = { 1, 4, 7, 11, 13, 16, 18 };
 
 #define PERIOD		(HZ / 20)
 #define BUDGET_NS	((u64)PERIOD * TICK_NSEC * 2 / 3)
+#define WORK_BUDGET_NS	((u64)PERIOD * TICK_NSEC / 6)
 
 /*
  * An engine is busy while it is more than BUSY_NS ahead of 0.5% of a CPU.  PAXOS_GROUPS_MAX engines
@@ -52,19 +58,20 @@ struct budget {
 };
 
 static DEFINE_PER_CPU(struct budget, budgets);
+static DEFINE_PER_CPU(struct budget, work_budgets);
 
-/* Charge @ns to this CPU's @budget.  Return true if some of it is left. */
-static bool charge_budget(struct budget *budget, u64 ns, unsigned long now)
+/* Charge @ns to this CPU's @budget of @limit_ns.  Return true if some of it is left. */
+static bool charge_budget(struct budget *budget, u64 limit_ns, u64 ns, unsigned long now)
 {
 	unsigned long age = now - budget->start;
 
 	if (age >= PERIOD) {
 		budget->used_ns = age >= 2 * PERIOD ? 0 :
-				  clamp(budget->used_ns, BUDGET_NS, 2 * BUDGET_NS) - BUDGET_NS;
+				  clamp(budget->used_ns, limit_ns, 2 * limit_ns) - limit_ns;
 		budget->start = now;
 	}
 	budget->used_ns += ns;
-	return budget->used_ns < BUDGET_NS;
+	return budget->used_ns < limit_ns;
 }
 
 /* Charge @ns to the engine itself.  Return true if it is busy. */
@@ -127,7 +134,7 @@ void paxos_priority_update(struct paxos_priority *priority)
 	priority->charged_ns += ns;
 	budget = get_cpu_ptr(&budgets);
 	count_busy(priority, charge_engine(priority, ns, now) ? &budget->busy : NULL);
-	if (!charge_budget(budget, ns, now) && priority->busy)
+	if (!charge_budget(budget, BUDGET_NS, ns, now) && priority->busy)
 		nice = throttled_nice(atomic_read(&budget->busy));
 	put_cpu_ptr(&budgets);
 	if (nice != was && (was == priority->nice || was == NICE_RAISED) &&
@@ -135,4 +142,31 @@ void paxos_priority_update(struct paxos_priority *priority)
 		set_user_nice(current, nice);
 		priority->nice = nice;
 	}
+}
+
+static bool charge_work(u64 ns)
+{
+	bool left = charge_budget(get_cpu_ptr(&work_budgets), WORK_BUDGET_NS, ns, jiffies);
+
+	put_cpu_ptr(&work_budgets);
+	return left;
+}
+
+/* Give this run ordinary priority if its group is @confined, or if the budget is used up. */
+void paxos_priority_begin_work(struct paxos_work_priority *priority, bool confined)
+{
+	priority->nice = task_nice(current);
+	priority->lowered = priority->nice < 0 && (confined || !charge_work(0));
+	if (priority->lowered)
+		set_user_nice(current, 0);
+	priority->began_ns = ktime_get_ns();
+}
+
+/* This charges the elapsed time, because the CPU time of a short run is not accounted for yet. */
+void paxos_priority_end_work(const struct paxos_work_priority *priority)
+{
+	if (priority->lowered)
+		set_user_nice(current, priority->nice);
+	else if (priority->nice < 0)
+		charge_work(ktime_get_ns() - priority->began_ns);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Priority: raises the engine threads above ordinary tasks, within a CPU budget. */
+/* Priority: raises the engine threads and callbacks above ordinary tasks, within a CPU budget. */
 #ifndef _PAXOS_PRIORITY_H
 #define _PAXOS_PRIORITY_H
 
@@ -16,9 +16,18 @@ struct paxos_priority {
 	bool fixed;			/* never change it */
 };
 
+/* For one run of a work item that calls another module. */
+struct paxos_work_priority {
+	u64 began_ns;
+	int nice;			/* of the worker */
+	bool lowered;			/* this run has ordinary priority instead */
+};
+
 /* All act on the calling thread, which owns @priority. */
 void paxos_priority_init(struct paxos_priority *priority, const struct paxos_container *container);
 void paxos_priority_exit(struct paxos_priority *priority);
 void paxos_priority_update(struct paxos_priority *priority);
+void paxos_priority_begin_work(struct paxos_work_priority *priority, bool confined);
+void paxos_priority_end_work(const struct paxos_work_priority *priority);
 
 #endif /* _PAXOS_PRIORITY_H */

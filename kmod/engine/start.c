@@ -104,7 +104,7 @@ void paxos_engine_start(struct paxos_group *group)
 			   "out of memory; restart the group", -ENOMEM);
 		goto out;
 	}
-	err = paxos_backing_start(&group->backing, group->journal);
+	err = paxos_backing_start(&group->backing, group->journal, group->container.confined);
 	if (err) {
 		fail_start(group, PAXOS_REASON_START_FAILED, "cannot read or flush the file", err);
 		goto out;

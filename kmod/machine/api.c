@@ -149,7 +149,7 @@ static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, 
 		return NULL;
 	}
 	kref_init(&machine->refs);
-	machine->queue = ops->parse ? paxos_storage_workqueue : paxos_workqueue;
+	machine->queue = ops->parse ? paxos_storage_workqueue : paxos_callback_workqueue;
 	INIT_WORK(&machine->work, paxos_driver_run);
 	init_waitqueue_head(&machine->wait);
 	spin_lock_init(&machine->lock);

@@ -15,6 +15,7 @@
 
 #include "../../include/linux/paxos.h"
 #include "../disk/log.h"
+#include "../engine/priority.h"
 #include "../group.h"
 #include "driver.h"
 
@@ -450,14 +451,18 @@ void paxos_driver_run(struct work_struct *work)
 {
 	struct paxos_machine *machine = container_of(work, struct paxos_machine, work);
 	unsigned long memory = current->flags;
+	struct paxos_work_priority priority;
 
 	mutex_lock(&machine->mutex);
+	paxos_priority_begin_work(&priority,
+				  machine->at.group && machine->at.group->container.confined);
 	if (machine->queue == paxos_storage_workqueue && machine->at.group)
 		paxos_memory_begin(&machine->at.group->pins);
 	take_answers(machine);
 	if (!READ_ONCE(machine->closed) && run(machine))
 		paxos_driver_wake(machine);
 	paxos_memory_end(memory);
+	paxos_priority_end_work(&priority);
 	mutex_unlock(&machine->mutex);
 	paxos_driver_put(machine);
 }
