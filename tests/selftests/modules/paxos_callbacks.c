@@ -236,6 +236,7 @@ static void cancel_overlapping(struct probe *first, struct probe *second, void *
 	CHECK(!submit(PROPOSAL, done, &probes.b));
 	start_blocked(&jobs[0], cancel, &probes.b);
 	start_blocked(&jobs[1], cancel, ctx);
+	CHECK(submit(PROPOSAL, done, &probes.b) == -ENODEV);
 	release(first);
 	CHECK(first != &probes.b || comes_true(jobs[0].returned));
 	CHECK(stays_false(jobs[1].returned));
