@@ -38,9 +38,11 @@ static size_t draw_character(char *to)
 /* Returns the length of a value that is valid UTF-8, or has one random byte, or is cut short. */
 static size_t draw_value(char value[PAXOS_VALUE_MAX])
 {
-	static const char *const starts[] = { "base64:", "(no-op)", "(configuration)", "base64" };
+	static const char *const starts[] = {
+		"base64:", "(no-op)", "(configuration)", "(lost in a salvage)", "base64",
+	};
 	size_t goal = 1 + draw(draw(100) ? 1 + draw(300) : PAXOS_VALUE_MAX - 4);
-	size_t length = draw(10) ? 0 : stpcpy(value, starts[draw(4)]) - value;
+	size_t length = draw(10) ? 0 : stpcpy(value, starts[draw(5)]) - value;
 
 	for (size_t ascii = draw(2) ? 0 : draw(goal); length < ascii; length++)
 		value[length] = draw(0x80);
@@ -63,7 +65,8 @@ static void print_by_character(struct printer *printer, const struct ipc_entry *
 	json_t *valid = json_stringn(at, entry->length);
 	char *copy = valid ? strndup(at, entry->length) : text_base64(at, entry->length);
 	bool special = !strncmp(copy, "base64:", 7) || !strncmp(copy, "(no-op)", 7) ||
-		       !strncmp(copy, "(configuration)", 15);
+		       !strncmp(copy, "(configuration)", 15) ||
+		       !strncmp(copy, "(lost in a salvage)", 19);
 	wchar_t code;
 
 	(void)printer;

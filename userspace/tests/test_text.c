@@ -74,6 +74,8 @@ static void test_values(void)
 	tap_ok(prints_as("a\\nb", 4, "a\\\\nb"), "a backslash does not look like an escape");
 	tap_ok(prints_as("base64://4=", 11, "\\x62ase64://4=") &&
 	       prints_as("(no-op)", 7, "\\x28no-op)"), "text does not look like binary or a no-op");
+	tap_ok(prints_as("(lost in a salvage)", 19, "\\x28lost in a salvage)"),
+	       "text does not look like a lost slot");
 	tap_ok(prints_as("\xff\xfe", 2, "base64://4="), "what is not text prints as base64");
 	tap_ok(json_is("hi\n", 3, "{\"value\":\"hi\\n\"}"), "text is text in JSON");
 	tap_ok(json_is("a\0b", 3, "{\"value\":\"a\\u0000b\"}"), "a NUL survives in JSON");

@@ -207,7 +207,9 @@ const char *text_shell(const char *path, char text[SHELL_TEXT_MAX])
 /* Could this text be mistaken for a binary value, or for a slot that has no value? */
 static bool looks_special(const void *bytes, size_t length)
 {
-	static const char *const prefixes[] = { "base64:", "(no-op)", "(configuration)" };
+	static const char *const prefixes[] = {
+		"base64:", "(no-op)", "(configuration)", "(lost in a salvage)",
+	};
 
 	for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
 		if (length >= strlen(prefixes[i]) &&
