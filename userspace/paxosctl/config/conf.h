@@ -26,7 +26,8 @@ struct conf_peer {
 	unsigned int priority_line;	/* 0: its section sets none */
 	bool never_lead;
 	unsigned int leader_line;	/* 0: its section has no leader setting */
-	bool is_self;		/* @host is this host's own name, which resolves to loopback */
+	bool is_self;		/* @host is this host's own name, and yields no usable address */
+	sa_family_t own_family;	/* the preferred one, if @host follows this host's addresses */
 	bool may_resolve;	/* the last lookup of @host failed only temporarily */
 	int error;		/* an exit status if @host did not resolve, because of @problem */
 	char problem[CONF_HOST_MAX + 2 * ADDRESS_TEXT_MAX + 64];

@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "conf.h"
@@ -32,10 +33,10 @@ static sa_family_t wanted_family(const struct conf *conf)
 {
 	if (conf->add.listen.family)
 		return conf->add.listen.family;
-	/* This host's own name may have an IPv4 loopback address even in an IPv6 group. */
+	/* This host's own name may have addresses of the other family. */
 	for (const struct conf_peer *at = conf->peer; at < conf->peer + conf->peers; at++)
-		if (at->address.family && (!at->host[0] || at->address.family == AF_INET6 ||
-					   !address_is_loopback(&at->address)))
+		if (at->address.family && !at->own_family &&
+		    (!at->host[0] || !address_is_loopback(&at->address)))
 			return at->address.family;
 	return AF_UNSPEC;
 }
@@ -56,11 +57,23 @@ static bool spans_hosts(const struct conf *conf)
 	return false;
 }
 
+/* Several nodes on one host need an address to reach each other. */
+static bool shares_name(const struct conf *conf, const struct conf_peer *peer)
+{
+	for (const struct conf_peer *at = conf->peer; at < conf->peer + conf->peers; at++)
+		if (at != peer && !strcasecmp(at->host, peer->host))
+			return true;
+	return false;
+}
+
 static void resolve_names(struct conf *conf)
 {
 	for (unsigned int i = 0; i < conf->peers; i++)
 		if (conf->peer[i].host[0] && !is_settled(conf, &conf->peer[i]))
 			resolve_peer(&conf->peer[i], wanted_family(conf));
+	for (unsigned int i = 0; i < conf->peers; i++)
+		if (!shares_name(conf, &conf->peer[i]))
+			resolve_reject_own(&conf->peer[i]);
 	if (spans_hosts(conf))
 		for (unsigned int i = 0; i < conf->peers; i++)
 			resolve_reject_loopback(&conf->peer[i]);

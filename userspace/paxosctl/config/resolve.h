@@ -10,9 +10,11 @@
  * On failure the peer is left without an address, and has an error and a problem.
  */
 void resolve_peer(struct conf_peer *peer, sa_family_t family);
+/* The name follows this host's addresses: treat even a single current one as a failure. */
+void resolve_reject_own(struct conf_peer *peer);
 /* The group spans several hosts: treat a name that resolved to loopback as a failure. */
 void resolve_reject_loopback(struct conf_peer *peer);
-/* Both steps, for a peer of a node that listens on @listen. */
+/* Resolves a peer of a node that listens on @listen, and rejects an unreachable loopback. */
 void resolve_for(struct conf_peer *peer, const union address *listen);
 
 /* Argument @at as an address or a host name, for the group in argument 0.  An exit status. */

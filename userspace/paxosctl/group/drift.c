@@ -56,6 +56,16 @@ static struct ipc_group_add running_settings(const struct ipc_status *status,
 	return add;
 }
 
+/* A file that leaves the address to the host's own name agrees with any address of the host. */
+static bool listens_as_named(const struct conf *conf, const union address *running)
+{
+	const union address *listen = &conf->add.listen;
+
+	return conf->own.own_family && conf->line[SETTING(listen)] == conf->own.line &&
+	       running->family == listen->family && running->v4.sin_port == listen->v4.sin_port &&
+	       address_is_local(running);
+}
+
 static void compare_settings(struct drift *drift, enum setting_change change)
 {
 	struct ipc_group_add file = conf_with_defaults(drift->conf);
@@ -65,6 +75,8 @@ static void compare_settings(struct drift *drift, enum setting_change change)
 	char a[4 * DRIFT_VALUE_MAX], b[4 * DRIFT_VALUE_MAX];	/* paths may be escaped */
 	struct difference *new;
 
+	if (listens_as_named(drift->conf, &running.listen))
+		running.listen = file.listen;
 	file.copy_rule = ipc_copy_rule(&file, &drift->status);
 	for (int i = 0; setting_key(i); i++) {
 		if (!group_settings[i].running || group_settings[i].change != change)
