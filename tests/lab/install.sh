@@ -3,7 +3,7 @@
 #
 # Install the Debian or Ubuntu packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|ci|kunit|kernels|arm64|bench|ansible|apps|disks|node|pytest|sentinel|ssh|toolchains|ynl]...
+#	install.sh [--list] [build|test|lab|check|ci|kunit|kernels|arm64|bench|ansible|apps|disks|dns|node|pytest|sentinel|ssh|toolchains|ynl]...
 #
 # The default is build, test, lab, check, ci and kernels.  Missing packages are listed before they
 # are installed; with --list, nothing is installed.  On other distributions, it prints the whole list
@@ -53,6 +53,9 @@ declare -A packages=(
 
 	# the part disk/reused
 	[disks]="udev fdisk"
+
+	# the part operate/setup
+	[dns]="dnsmasq-base"
 
 	# the part log/bench-hosts
 	[ssh]="openssh-client dropbear-bin"

@@ -14,6 +14,8 @@ part ci inherit 40 - "A wiped host returns with its settings, and a mistaken joi
 	in_guest stock full 900 enroll-inherit "${with_ext4[@]}"
 part release enroll 140 - "create and join when they are repeated, killed at each step or concurrent." \
 	in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" "${with_ext4[@]}"
+part release setup 60 - "Host names under glibc's and systemd's resolvers, and the advice for slips in create." \
+	with_resolvers in_guest stock full 900 enroll-setup --virtual-time
 part release upkeep 100 - "key rotate, resize, backup and recover under load, and killed at each step." \
 	in_guest stock lab 1800 upkeep "${with_ext4[@]}" --memory 1536
 part release procedure-cuts 460 - "The procedure commands finish their job after a power cut at each step." \
@@ -29,3 +31,9 @@ part release outcomes-long 270 - "More seeded faults, in groups of many shapes a
 part release bpftrace 55 - "The tracing scripts run under Debian's bpftrace." tests/system/bpftrace
 part release alerts 10 - "promtool accepts the metrics, and the alert rules pass their tests." \
 	flock userspace tests/system/alerts
+
+with_resolvers() { # command that takes the guest's options...
+	local directory
+	tests/lab/install.sh dns >&2 && directory=$(tests/lab/myhostname.sh) &&
+		"$@" --file "$directory/libnss_myhostname.so.2:/lib/" --file /usr/sbin/dnsmasq:/bin/
+}

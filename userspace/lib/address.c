@@ -5,6 +5,7 @@
  * files (conf_place.c).
  */
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <net/if.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -12,6 +13,8 @@
 
 #include "address.h"
 #include "number.h"
+
+#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.+@-"
 
 static bool parse_port(const char *text, in_port_t *port)
 {
@@ -97,6 +100,9 @@ const char *address_hint(const char *text)
 			": a link-local address needs its interface, as in [fe80::1%eth0]:7400";
 	if (strstr(text, "://"))
 		return ": remove the prefix before the address";
+	if (strchr(text, '/'))
+		return *text == '/' || *text == '.' ? ": that is a path" :
+						      ": remove the slash and what follows it";
 	if (strpbrk(text, " \t,"))
 		return ": write one address, without spaces";
 	if (*text != '[' && colon && strchr(text, ':') != colon)
@@ -111,10 +117,11 @@ const char *address_hint(const char *text)
 		return ": the host's address is missing";
 	if (strspn(text, "0123456789.") == (size_t)(colon - text))
 		return ": an IPv4 address is four numbers up to 255, without leading zeros";
+	if (!isalnum((unsigned char)*text) || strspn(text, PLAIN) != (size_t)(colon - text) ||
+	    strpbrk(text, "+@"))
+		return "";
 	return ": use a numeric address, not a host name";
 }
-
-#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.+@-"
 
 static void print6(const struct sockaddr_in6 *address, char *text)
 {

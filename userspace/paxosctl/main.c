@@ -103,7 +103,7 @@ static const char *other_name(const char *word)
 {
 	static const char *const names[][2] = {
 		{ "start", "up" }, { "stop", "down" },
-		{ "reload", "up --reload" }, { "delete", "group del" },
+		{ "reload", "up --reload" }, { "delete", "retire" }, { "destroy", "retire" },
 		{ "list", "group list" }, { "ls", "group list" }, { "get", "learn" },
 		{ "read", "learn" }, { "log", "learn" }, { "put", "propose" },
 		{ "set", "propose" }, { "write", "propose" }, { "append", "propose" },

@@ -75,6 +75,10 @@ ok "a mistyped first word of two" means gruop list -- 'group list'
 ok "a mistyped second word" means member promot kv 4 -- 'member promote'
 ok "both mistyped" means pear dle kv 4 -- 'peer del'
 ok "a first word whose second word is none" means gruop kv -- group
+ok "delete means the command that deletes" means delete kv -- retire
+ok "a path among the hosts needs --device" \
+	refuses 1 'put --device before it' "$tool" create kv 127.0.0.1 /dev/vdb
+ok "a second path does not" refuses 1 'that is a path' "$tool" join kv /dev/vdc --device /dev/vdb
 ok "words that are like none get no hint" no_hint xyzzy
 ok "nor do second words" no_hint member kick kv 2
 ok "a first word alone: the second ones are named" \

@@ -48,6 +48,12 @@ int main(void)
 	address = (union address) { 0 };
 	tap_ok(!strcmp(address_print(&address, text), "-"), "no address prints as a dash");
 
+	tap_ok(strstr(address_hint("db-1.example:7400"), "not a host name") &&
+	       !*address_hint("db*:7400") && !*address_hint("-db:7400") &&
+	       !*address_hint("root@db:7400"), "only a host name is called one");
+	tap_ok(strstr(address_hint("/dev/vdb:7400"), "a path") &&
+	       strstr(address_hint("10.0.0.1/24:7400"), "remove the slash"),
+	       "a path and a prefix length have their own hints");
 	tap_ok(is_refused(""), "nothing is refused");
 	tap_ok(is_refused("10.0.0.1"), "a missing port is refused");
 	tap_ok(is_refused("10.0.0.1:"), "an empty port is refused");

@@ -912,6 +912,8 @@ static void test_tolerance(void)
 	status->peers = 0;
 	status->quorum.tolerance = -1;
 	asks("status kv --strict", "", EXIT_UNHEALTHY, "is degraded");
+	status_omits("tolerance", "the text has no negative tolerance");
+	asks("-j status kv", "", 0, "\"tolerance\":-1,");
 	status->reason_code = PAXOS_REASON_DISK_HUNG;
 	status_omits("other voters", "a sole voter with a hung disk mentions no others");
 
@@ -1158,6 +1160,15 @@ static void test_no_manual_commands(const char *path)
 	memcpy(status->cluster, created.cluster, sizeof(created.cluster));
 	restart_remember(&created, path);
 	advises("repeat paxosctl create");
+	status->peer[1].health = PAXOS_HEALTH_FORGOTTEN;
+	status->peer[1].can_vote = false;
+	status_omits("forgotten", "a node with another voter list has lost nothing");
+	status->reason_code = PAXOS_REASON_BOOTSTRAP_WAITING;
+	asks("status kv", "", 0, "forgotten");
+	status->peer[1].health = PAXOS_HEALTH_UNREACHABLE;
+	status->peer[1].address = elsewhere;
+	stray[PAXOS_STRAY_CLUSTER - 1] = (struct ipc_stray) { .count = 1, .address = elsewhere };
+	advises("copy the right key to the host that lacks it, and repeat paxosctl create there");
 	restart_remember(&created, NULL);
 }
 

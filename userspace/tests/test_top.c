@@ -201,6 +201,10 @@ static void test_screen(void)
 	      "    4 [fd01::4]:7400 learner   catch-up     0.350 ms       60413    30000\n"
 	      "      catching up [########################............................]  46%\n", "nodes");
 	shows("q quit  p pause  Left/Right or 1-9 group  Up/Down nodes  h help\n", "keys");
+	watched.group[0]->status.quorum.tolerance = -2;
+	draw(&watched, &view, 24, 80, false);
+	shows("incarnation 3\n", "a negative tolerance is omitted");
+	watched.group[0]->status.quorum.tolerance = 0;
 	draw(&watched, &view, 24, 80, true);
 	shows("\u2582\u2583\u2584\u2585\u2586\u2587\u2588\u2588", "UTF-8 where it is understood");
 	shows("[\u2588\u2588\u2588\u2588", "bars too");

@@ -540,7 +540,7 @@ STORY = [
     (1, "status kv --check", 4, Text(r"group kv is not healthy: [^\n]*\n")),
     (1, "propose kv lost -t 1", 4, "no quorum"),
     (1, "propose kv lost -t 1 --client 7 --seq 2", 3, "outcome unknown"),
-    (1, "wait kv safe-to-stop -t 0.2", 3, "1 of 3 voters can vote, failure tolerance -1"),
+    (1, "wait kv safe-to-stop -t 0.2", 3, "1 of 3 voters can vote; "),
     (1, "barrier kv -t 1", 4, "no majority confirmed the barrier in time"),
     (1, "leader transfer kv 2 -t 1", 4, "no leader is known"),
     (1, "wait kv ready -t 0.2", 3, "timed out"),

@@ -167,6 +167,18 @@ bool group_degraded(const struct ipc_status *status)
 	       voters_able(status) < status->voters;
 }
 
+/* The module calls a peer with another membership forgotten, but a new node has lost nothing. */
+static bool has_other_list(const struct ipc_status *status, const struct ipc_peer *peer)
+{
+	return peer->health == PAXOS_HEALTH_FORGOTTEN &&
+	       status->reason_code == PAXOS_REASON_BOOTSTRAP_MISMATCH;
+}
+
+const char *peer_health(const struct ipc_status *status, const struct ipc_peer *peer)
+{
+	return has_other_list(status, peer) ? "mismatch" : text_health(peer->health);
+}
+
 const char *peer_obstacle(const struct ipc_peer *peer)
 {
 	if (!peer->voter || peer->can_vote)
@@ -209,17 +221,19 @@ static size_t append_bad_link(char text[GROUP_HEALTH_MAX], size_t used,
 
 const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH_MAX])
 {
-	size_t used = snprintf(text, GROUP_HEALTH_MAX,
-			       "%u of %u voters can vote, failure tolerance %d",
-			       voters_able(status), status->voters, status->quorum.tolerance);
+	size_t used = snprintf(text, GROUP_HEALTH_MAX, "%u of %u voters can vote",
+			       voters_able(status), status->voters);
 	char voters[VOTERS_TEXT_MAX];
 
+	if (status->quorum.tolerance >= 0)
+		used += snprintf(text + used, GROUP_HEALTH_MAX - used, ", failure tolerance %d",
+				 status->quorum.tolerance);
 	if (peers_unknown(status))
 		return strcpy(text, "this node's disk hangs, so it cannot tell whether the other voters work");
 	if (disconnected_voters(status, voters))
 		used += snprintf(text + used, GROUP_HEALTH_MAX - used,
 				 "; nodes %s cannot all reach each other", voters);
-	/* No voter has failed, so a negative tolerance would mislead. */
+	/* The quorum is lost although no voter has failed. */
 	if (status->quorum.tolerance < 0 && journal_full(status) &&
 	    status->voters_up == status->voters)
 		used = snprintf(text, GROUP_HEALTH_MAX, "all %u voters are up, but only %u can vote",
@@ -235,7 +249,7 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 		if (!obstacle)
 			continue;
 		used += snprintf(text + used, GROUP_HEALTH_MAX - used, "; node %u: %s", peer->node,
-				 obstacle);
+				 has_other_list(status, peer) ? "another voter list" : obstacle);
 		if (peer->health == PAXOS_HEALTH_CATCH_UP)
 			used += append_lag(text, used, peer_lag(peer, status->chosen));
 	}

@@ -19,6 +19,8 @@ void drop_former_members(struct ipc_status *status);
 /* A joining node has reached the group, and peers do not talk to it until it is added. */
 bool peer_awaits_admission(const struct ipc_status *status, const struct ipc_peer *peer);
 const char *peer_role(const struct ipc_status *status, const struct ipc_peer *peer);
+/* The HEALTH column of status and top. */
+const char *peer_health(const struct ipc_status *status, const struct ipc_peer *peer);
 /* Slots that @peer is behind @chosen. */
 uint64_t peer_lag(const struct ipc_peer *peer, uint64_t chosen);
 /* Slots that this node is behind its most advanced peer. */

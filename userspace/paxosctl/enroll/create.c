@@ -171,14 +171,34 @@ static int found(struct host *host, const struct layout *layout, const uint8_t *
 	       init_await_verdict(host->conf.path) ?: host_start_service(host) ?: host_finish(host);
 }
 
-/* A member whose address is unknown may be any host. */
-static bool may_be_member(const struct roster *roster, const union address *address)
+/* Whether this host's node knows a member that is, or may be, at @address. */
+static bool may_be_peer(const struct host *host, const union address *address)
 {
+	struct ipc_status status;
+
+	if (ipc_status(host->ipc, host->conf.group, &status) || !status.voters)
+		return true;
+	for (const struct ipc_peer *at = status.peer; at < status.peer + status.peers; at++)
+		if (at->member && (!at->first.family || address_equal(&at->first, address)))
+			return true;
+	return false;
+}
+
+/* A member whose address is unknown may be any host. */
+static bool may_be_member(const struct host *host, const union address *address)
+{
+	const struct roster *roster = &host->roster;
+
+	if (!address->family)
+		return true;
+	/* This host's node is not asked over the network if its name yields no address. */
+	if (!roster->members)
+		return may_be_peer(host, address);
 	for (unsigned int i = 0; i < roster->members; i++)
 		if (!roster->member[i].first.family ||
 		    address_equal(&roster->member[i].first, address))
 			return true;
-	return !roster->members || !address->family;
+	return false;
 }
 
 /* This is no error, because a playbook's list may still have a host that was replaced. */
@@ -188,7 +208,7 @@ static void warn_of_non_members(const struct host *host)
 	char text[ADDRESS_TEXT_MAX];
 
 	for (const struct conf_peer *at = list->peer; at < list->peer + list->peers; at++)
-		if (at->node != list->node && !may_be_member(&host->roster, &at->address))
+		if (at->node != list->node && !may_be_member(host, &at->address))
 			warning("group %s has no member at %s, and create adds none: to add that host, run paxosctl join there",
 				host->conf.group,
 				at->host[0] ? at->host : address_print(&at->address, text));
@@ -216,6 +236,31 @@ static int rejoin(struct host *host)
 		    host->conf.group, host->conf.group);
 }
 
+/* Checks a node that sends to this host from seed @at, which is not among the @listed seeds. */
+static int check_sender(const struct host *host, unsigned int at, unsigned int listed, bool has_key)
+{
+	const struct roster *roster = &host->roster;
+	const char *group = host->conf.group;
+	char text[ADDRESS_TEXT_MAX];
+	bool known = false;
+
+	address_print(&roster->seed[at], text);
+	if (!has_key)
+		return fail(EXIT_REFUSED, "the node at %s has a member at this host's address, so group %s may exist: copy its key from there and repeat this command. For a new, empty group, retire or stop that node instead",
+			    text, group);
+	if (!roster->answered[at])
+		return fail(EXIT_REFUSED, "the node at %s is not listed, but has a member at this host's address, so group %s may exist: list the same hosts everywhere, and use the same key. If that group has begun, run paxosctl join; for a new, empty group, retire or stop that node",
+			    text, group);
+	/* A listed host may send from another of its addresses. */
+	for (unsigned int i = 0; i < listed; i++)
+		known |= roster->answered[i] == roster->answered[at];
+	/* As in check_order(), a host that is set up may correct its list first. */
+	if (known || host->configured)
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "the node at %s waits for this host to begin group %s, but is not listed: list the same hosts everywhere, or retire that node",
+		    text, group);
+}
+
 /* Asks the listed hosts, and then any other that sends to this one.  @has_key: they can answer. */
 static int find_group(struct host *host, bool has_key)
 {
@@ -223,7 +268,6 @@ static int find_group(struct host *host, bool has_key)
 	struct roster *roster = &host->roster;
 	unsigned int listed = has_key ? roster->seeds : 0;
 	struct overhearing overhearing;
-	char text[ADDRESS_TEXT_MAX];
 	int code;
 
 	/* A new key cannot be that of any running node, listed or not. */
@@ -237,13 +281,9 @@ static int find_group(struct host *host, bool has_key)
 		code = roster_fetch(roster, &host->disk);
 	if (code || roster_says(roster, PAXOS_JOIN_EXISTS))
 		return code;
-	for (unsigned int i = listed; i < roster->seeds; i++)
-		if (!roster->answered[i])
-			return fail(EXIT_REFUSED, "the node at %s %shas a member at this host's address, so group %s may exist: copy its key from there and %s. For a new, empty group, retire or stop that node instead",
-				    address_print(&roster->seed[i], text),
-				    has_key ? "is not listed, but " : "", host->conf.group,
-				    has_key ? "run paxosctl join" : "repeat this command");
-	return EXIT_DONE;
+	for (unsigned int i = listed; !code && i < roster->seeds; i++)
+		code = check_sender(host, i, listed, has_key);
+	return code;
 }
 
 static int create_with(struct host *host, uint8_t key[PAXOS_KEY_SIZE])

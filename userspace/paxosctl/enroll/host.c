@@ -57,6 +57,9 @@ static int parse_hosts(struct host *host, const struct args *args)
 	for (int i = 1; !code && i < args->count; i++) {
 		list->peer[list->peers].node = i;
 		host->has_port |= conf_has_port(args->word[i]);
+		if (*args->word[i] == '/' && !host->device)
+			return fail(EXIT_USAGE, "'%s' is a path, not a host: to keep the journal there, put --device before it",
+				    args->word[i]);
 		code = host_parse(args->word[i], &list->peer[list->peers++]);
 	}
 	if (!code && host->address)

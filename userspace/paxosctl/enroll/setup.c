@@ -30,6 +30,7 @@
 #include "../cli/step.h"
 #include "../config/unit.h"
 #include "../health/wait.h"
+#include "../health/why.h"
 #include "host.h"
 
 #define DEVICE_JOURNAL_BYTES (1ull << 30)	/* by default, on a block device */
@@ -147,7 +148,7 @@ union address host_wildcard(const struct host *host, const struct conf_peer *pee
 {
 	const struct conf_peer *own = &host->own;
 	union address any = { .v6 = { 0 } };
-	sa_family_t family = AF_INET;
+	sa_family_t family = own->own_family ?: AF_INET;
 
 	for (unsigned int i = 0; i < peers; i++)
 		family = peer[i].address.family ?: family;
@@ -400,11 +401,17 @@ int host_finish(struct host *host)
 	struct ipc_status status;
 	int error = ipc_status(host->ipc, conf->group, &status), code = EXIT_DONE;
 
-	if (!error && status.state != PAXOS_STATE_UNCONFIRMED &&
-	    status.state != PAXOS_STATE_NO_QUORUM)
+	if (error)
+		return ipc_fail(host->ipc, error);
+	if (status.state == PAXOS_STATE_UNCONFIRMED)
+		why_warn_of_other_cluster(&status);
+	else if (status.reason_code == PAXOS_REASON_BOOTSTRAP_MISMATCH)
+		code = fail(EXIT_UNHEALTHY, "node %u is up, but the hosts of group %s were created with different lists: compare paxosctl member list %s on each, and where the list was wrong, repeat paxosctl create with the right one",
+			    status.node, conf->group, conf->group);
+	else if (status.state != PAXOS_STATE_NO_QUORUM)
 		code = wait_for(host->ipc, conf->group, "ready", 0, &status);
-	if (error || code)
-		return code ?: ipc_fail(host->ipc, error);
+	if (code)
+		return code;
 	return step_finish(json_pack("{s:s,s:i,s:s,s:b,s:s,s:o,s:o}", "group", conf->group,
 				     "node", status.node,
 				     "cluster", text_uuid(status.cluster, cluster),

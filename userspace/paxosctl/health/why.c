@@ -293,6 +293,17 @@ static bool is_well(const struct ipc_peer *peer, const union address *address)
 	return peer_is_up(peer) && address_equal(&peer->address, address);
 }
 
+/* Only create derives its cluster UUID from the key, and marks it as version 8. */
+static bool is_from_create(const struct ipc_status *status)
+{
+	return status->cluster[6] >> 4 == 8 && restart_has_file(status);
+}
+
+static bool is_recent(const struct ipc_stray *stray)
+{
+	return stray->count && stray->ago_ms <= WHY_RECENT_MS;
+}
+
 /* Anybody can send that under a peer's address: nothing is advised about one that is well. */
 static void say_foreign(json_t *list, const struct ipc_status *status,
 			const struct ipc_stray *stray)
@@ -312,8 +323,12 @@ static void say_foreign(json_t *list, const struct ipc_status *status,
 			return;
 		if (!address_equal(&peer->address, &stray->address))
 			continue;
-		say(list, "%s, the address of node %u, belongs to another cluster: check the address, and that its disk was formatted with --cluster %s",
-		    address, peer->node, text_uuid(status->cluster, cluster));
+		if (is_from_create(status))
+			say(list, "%s, the address of node %u, belongs to another cluster, so it was created with another key or group name: copy the right key to the host that lacks it, and repeat paxosctl create there",
+			    address, peer->node);
+		else
+			say(list, "%s, the address of node %u, belongs to another cluster: check the address, and that its disk was formatted with --cluster %s",
+			    address, peer->node, text_uuid(status->cluster, cluster));
 		return;
 	}
 	say(list, "%s belongs to another cluster: correct the peer addresses on that host",
@@ -422,19 +437,13 @@ static bool may_be_predecessor(const struct ipc_status *status, uint16_t node)
 	return node < status->node;
 }
 
-/* Only create derives its cluster UUID from the key, and marks it as version 8. */
-static bool is_from_create(const struct ipc_status *status)
-{
-	return status->cluster[6] >> 4 == 8 && restart_has_file(status);
-}
-
 static void say_strays(json_t *list, const struct ipc_status *status)
 {
 	for (unsigned int kind = 1; kind <= IPC_STRAY_KINDS; kind++) {
 		const struct ipc_stray *stray = &status->stray[kind - 1];
 		char address[ADDRESS_TEXT_MAX];
 
-		if (!stray->count || stray->ago_ms > WHY_RECENT_MS)
+		if (!is_recent(stray))
 			continue;
 		/* create numbers the hosts by their place in its list. */
 		if ((kind == PAXOS_STRAY_NODE || kind == PAXOS_STRAY_MOVED) &&
@@ -724,6 +733,19 @@ json_t *why_advice_json(const struct ipc_status *status)
 	keys_advise(list, status);
 	unfinished_advise(list, status);
 	return list;
+}
+
+void why_warn_of_other_cluster(const struct ipc_status *status)
+{
+	const struct ipc_stray *stray = &status->stray[PAXOS_STRAY_CLUSTER - 1];
+	json_t *list = json_array(), *line;
+	size_t i;
+
+	if (is_recent(stray))
+		say_foreign(list, status, stray);
+	json_array_foreach(list, i, line)
+		warning("%s", json_string_value(line));
+	json_decref(list);
 }
 
 json_t *why_strays_json(const struct ipc_status *status)

@@ -14,7 +14,9 @@ const char *why_file(const struct ipc_status *status, char text[SHELL_TEXT_MAX])
 /* Why nothing is chosen: what to do about it, and whose datagrams were dropped. */
 json_t *why_advice_json(const struct ipc_status *status);
 json_t *why_strays_json(const struct ipc_status *status);
-/* Both, for people: lines "dropped: ..." and "do: ...". */
+/* Prints only the advice about datagrams of another cluster, as a warning. */
+void why_warn_of_other_cluster(const struct ipc_status *status);
+/* The advice and the dropped datagrams, for people: lines "dropped: ..." and "do: ...". */
 void why_print(const struct ipc_status *status);
 
 #endif

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "../../lib/names.h"
@@ -422,7 +423,7 @@ static void peer_row(struct table *table, const struct ipc_status *status,
 	if (peer_awaits_admission(status, peer))
 		table_cell(table, COLOR_NONE, "-");
 	else
-		table_cell(table, health_color(peer->health), "%s", text_health(peer->health));
+		table_cell(table, health_color(peer->health), "%s", peer_health(status, peer));
 	peer_heard_cell(table, peer);
 	peer_rtt_cell(table, peer);
 	table_cell(table, COLOR_NONE, "%" PRIu64, peer->chosen);
@@ -497,8 +498,8 @@ static void print_check(const struct ipc_status *status, const struct verdict *v
 	} else {
 		printf("group %s is healthy: node %u, %u of %u voters up, %" PRIu64
 		       " slots chosen, failure tolerance %d%s\n", status->group, status->node,
-		       status->voters_up, status->voters, status->chosen, status->quorum.tolerance,
-		       journal);
+		       status->voters_up, status->voters, status->chosen,
+		       MAX(status->quorum.tolerance, 0), journal);
 	}
 }
 

@@ -67,9 +67,13 @@ static unsigned int draw_group(struct canvas *canvas, unsigned int row,
 		at = canvas_text(canvas, row, at, COLOR_BAD, "none");
 	canvas_text(canvas, row++, at, COLOR_NONE, "  ballot %s",
 		    text_ballot(status->ballot, ballot));
-	canvas_text(canvas, row++, 0, COLOR_NONE, "chosen %" PRIu64 "  durable %" PRIu64
-		    "  first %" PRIu64 "  incarnation %" PRIu64 "  tolerance %d", status->chosen,
-		    status->durable, status->first, status->incarnation, status->quorum.tolerance);
+	at = canvas_text(canvas, row, 0, COLOR_NONE, "chosen %" PRIu64 "  durable %" PRIu64
+			 "  first %" PRIu64 "  incarnation %" PRIu64, status->chosen,
+			 status->durable, status->first, status->incarnation);
+	if (status->quorum.tolerance >= 0)
+		canvas_text(canvas, row, at, COLOR_NONE, "  tolerance %d",
+			    status->quorum.tolerance);
+	row++;
 	verdict_of(status, &verdict);
 	if (status->reason[0] || health_is_stalled(status) ||
 	    (has_application(status) && verdict.reason[0]))
@@ -225,7 +229,7 @@ static void draw_peer(struct node_list *list, const struct watched_group *group,
 		return;
 	}
 	draw_node(list, peer_role(&group->status, peer), health_color(peer->health), peer,
-		  text_health(peer->health), rtt, behind);
+		  peer_health(&group->status, peer), rtt, behind);
 	draw_trouble(list, group, peer);
 }
 
