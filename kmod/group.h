@@ -226,9 +226,9 @@ struct paxos_net {
 
 /* Starts and ends groups.  It is freezable, so the host does not sleep during either. */
 extern struct workqueue_struct *paxos_groups_workqueue;
-/* Runs kernel learners, which may block for any reason, and expensive announcements. */
+/* Runs expensive announcements. */
 extern struct workqueue_struct *paxos_workqueue;
-/* Runs state machines at high priority, which paxos_priority_begin_work() limits. */
+/* Runs learners and state machines at high priority, which paxos_priority_begin_work() limits. */
 extern struct workqueue_struct *paxos_callback_workqueue;
 /* Runs the learners of groups that back storage, which must not wait for memory. */
 extern struct workqueue_struct *paxos_storage_workqueue;

@@ -2,7 +2,7 @@
 /*
  * Kernel learners, declared in include/linux/paxos.h.
  *
- * Each learner is a work item on the workqueue "paxos" or "paxos_storage", which the engine queues
+ * Each learner is a work item on "paxos_callbacks" or "paxos_storage", which the engine queues
  * when slots are delivered or its need for a snapshot changes.  It reads the log from its own
  * position, and passes one slot at a time to its callbacks with no lock held.  The group keeps only
  * the list of its learners.
@@ -19,6 +19,7 @@
 
 #include "../include/linux/paxos.h"
 #include "disk/log.h"
+#include "engine/priority.h"
 #include "group.h"
 #include "learners.h"
 #include "unload.h"
@@ -200,11 +201,13 @@ static void learn_work(struct work_struct *work)
 	struct paxos_learner *learner = container_of(to_delayed_work(work), struct paxos_learner,
 						     work);
 	unsigned long memory = current->flags;
+	struct paxos_work_priority priority;
 	int more = 1;
 	u32 i;
 
 	if (READ_ONCE(learner->ended))
 		return;
+	paxos_priority_begin_work(&priority, learner->group->container.confined);
 	if (learner->queue == paxos_storage_workqueue)
 		paxos_memory_begin(&learner->group->pins);
 	for (i = 0; i < SLOTS_PER_RUN && more > 0 && !READ_ONCE(learner->ended); i++)
@@ -225,6 +228,7 @@ static void learn_work(struct work_struct *work)
 		cancel_delayed_work(&learner->work);
 	}
 	paxos_memory_end(memory);
+	paxos_priority_end_work(&priority);
 }
 
 static bool belongs_to(const void *object, const struct module *module)
@@ -311,7 +315,7 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	set_group(learner, NULL);
 	INIT_DELAYED_WORK(&learner->work, learn_work);
 	learner->queue = READ_ONCE(group->pins.storage) ? paxos_storage_workqueue :
-							  paxos_workqueue;
+							  paxos_callback_workqueue;
 	learner->next = from;
 	learner->snapshot = 0;
 	learner->ended = false;

@@ -55,7 +55,7 @@ static const struct {
 	{ &paxos_groups_workqueue, "paxos_groups", WQ_FREEZABLE },
 	{ &paxos_workqueue, "paxos", 0 },
 	{ &paxos_callback_workqueue, "paxos_callbacks", WQ_HIGHPRI },
-	{ &paxos_storage_workqueue, "paxos_storage", WQ_MEM_RECLAIM },
+	{ &paxos_storage_workqueue, "paxos_storage", WQ_MEM_RECLAIM | WQ_HIGHPRI },
 	{ &paxos_diskwork_workqueue, "paxos_chores", WQ_MEM_RECLAIM },
 	/*
 	 * Freezable, so that a hibernating host writes to no file.  Like the loop driver's queue,

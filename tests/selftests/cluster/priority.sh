@@ -181,9 +181,12 @@ ok "a file system" file_system_up
 ok "a sole voter on a file" start_on_file
 check_latency "a commit to a file" commit_p999
 ok "the file is written at high priority" is -20 writer_nice 1
+check_latency "a learner" latency_module 1 worst_us count=200 pause_us=300 burn_us=50 learner=1
+ok "a slow learner runs mostly at ordinary priority" slow_callbacks_are_lowered learner=1
 ok "the voter stops" stop_node 1
 ok "a container's voter on a file" start_in_container
 ok "that file is written at ordinary priority" is 0 writer_nice 9
+ok "its learner runs at ordinary priority" is 0 latency_module 9 raised count=3 learner=1
 ok "the container's voter stops" stop_container
 ok "a group for a state machine" start_on_file --kernel machine
 check_latency "a state machine" latency_module 1 worst_us count=200 pause_us=300 burn_us=50
