@@ -189,8 +189,11 @@ static void a_slot_of_another_ballot_is_not_replayed(struct kunit *test)
 
 	lab_drop(lab, A, C, 0);
 	say_learn(lab, C, 1, PAXOS_LEARN_ALL);
-	stream = read_stream(lab, 2);
-	KUNIT_EXPECT_EQ(test, stream.learnt, 0);
+	KUNIT_EXPECT_EQ(test, read_stream(lab, 1).next, 1);
+	/* The feed has waited for the chosen value, and so leaves no gap. */
+	say_learnt(lab, B, A, ballot_of(1, C), 1, "y");
+	stream = read_stream(lab, 1);
+	KUNIT_EXPECT_EQ(test, stream.learnt, 1);
 	KUNIT_EXPECT_EQ(test, stream.accepts, 1);
 }
 
