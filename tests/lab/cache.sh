@@ -32,6 +32,7 @@ distribution() {
 mirror() { # [-security]: the archive that this machine's own release comes from
 	local codename
 	codename=$(. /etc/os-release && echo "$VERSION_CODENAME")${1-}
+	# shellcheck disable=SC2016 # a field of apt, not a command
 	apt-get indextargets --format '$(REPO_URI)' "Codename: $codename" \
 		"Component: main" "Identifier: Packages" | head -n 1
 }

@@ -181,6 +181,8 @@ ok "a file system" file_system_up
 ok "a sole voter on a file" start_on_file
 check_latency "a commit to a file" commit_p999
 ok "the file is written at high priority" is -20 writer_nice 1
+ok "that voter stops, with its journal nearly full" stop_node 1
+ok "a voter with an empty log" start_on_file
 check_latency "a learner" latency_module 1 worst_us count=200 pause_us=300 burn_us=50 learner=1
 ok "a slow learner runs mostly at ordinary priority" slow_callbacks_are_lowered learner=1
 ok "the voter stops" stop_node 1
