@@ -284,7 +284,7 @@ class Servers:
 
     def client(self, node, **options):
         # The default retries of redis-py 6 would hide disconnections and repeat writes.
-        defaults = {"port": self.port, "decode_responses": True, "retry": None}
+        defaults = {"port": self.port, "decode_responses": True, "retry": None, "socket_timeout": 300}
         return Client(f"127.0.0.{node}", **{**defaults, **options})
 
     def pipelines(self, node):
