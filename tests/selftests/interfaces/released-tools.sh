@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # The previous release's programs on this module, and this version's programs on that release's
 # module.  /library/build/VERSION has the module and the programs of "released" and of "current".
+# The last cases upgrade a group, and meet the tool's refusals on all its hosts.
 
 example_proposes() {
 	local slot
@@ -39,6 +40,44 @@ redis_serves() {
 		serve 3 && counts 3 5 10 && has_count 2 10
 }
 
+on_all_hosts() { # command that takes a host
+	"$1" 1 && "$1" 2 && "$1" 3
+}
+
+sets_a_claim() { px "$1" claim set kv reader 2; }
+
+released_log() {
+	new_group 3 && values 1 20 && on_all_hosts sets_a_claim
+}
+
+upgrades_all() {
+	stop_cluster 3 && comes_true 10 rmmod paxos && insmod /library/build/current/paxos.ko &&
+		start_cluster 3
+}
+
+refuses_bench() { refuses 2 'may be in use' px "$1" bench kv --seconds 0.01; }
+forces_bench() { px "$1" bench kv --seconds 0.01 --clients 1 --force; }
+
+holds_half_a_line() {
+	local propose=(px "$1" propose kv --lines --client "4$1")
+	printf 'whole %s\nhalf' "$1" >/tmp/input &&
+		refuses 2 'echo >>FILE' "${propose[@]}" </tmp/input && echo " $1" >>/tmp/input &&
+		"${propose[@]}" </tmp/input && px "$1" learn kv >/tmp/learned &&
+		is 1 grep -c "half $1" /tmp/learned && is "$1" grep -c half /tmp/learned
+}
+
+learn_needs_local() {
+	refuses 4 --local px "$1" learn kv && px "$1" learn kv --local | grep -q "half 1"
+}
+
+refuses_trim() { refuses 2 "claim reader" px "$1" trim kv 10; }
+trims_after_the_claim() { px "$1" claim set kv reader 10 && px "$1" trim kv 10; }
+
+config_needs_a_choice() {
+	local new=(paxosctl config new "$(disk_of 1)" 127.0.0.1:7411 --output /tmp/new.conf)
+	refuses 2 --insecure "${new[@]}" && [ ! -e /tmp/new.conf ] && "${new[@]}" --insecure
+}
+
 usual_path=$PATH
 for versions in released:current current:released; do
 	tools=${versions%:*} module=${versions#*:}
@@ -62,4 +101,22 @@ for versions in released:current current:released; do
 	begin_redis unload
 	ok "the module unloads" comes_true 10 rmmod paxos
 done
+
+PATH=/library/build/released:$usual_path
+ok "the released module loads again" insmod /library/build/released/paxos.ko
+. /library/servers.sh
+begin_group "refusals after an upgrade"
+ok "the previous release writes a log" released_log
+PATH=/library/build/current:$usual_path
+ok "all hosts are upgraded" upgrades_all
+ok "each refuses bench" on_all_hosts refuses_bench
+ok "each holds back half a line until it is finished" on_all_hosts holds_half_a_line
+ok "all lose their links" on_all_hosts cut_off
+ok "each fails learn, and reads with --local" on_all_hosts learn_needs_local
+ok "the links return" on_all_hosts plug_in
+ok "each refuses a trim past the old claim" on_all_hosts refuses_trim
+ok "each trims once the claim has moved" on_all_hosts trims_after_the_claim
+ok "bench runs with --force" forces_bench 1
+ok "config new needs a key or --insecure" config_needs_a_choice
+ok "the upgraded hosts stop" stop_cluster 3
 ok "no kernel warning" no_warning
