@@ -88,6 +88,6 @@ ok "cancelled requests leave the queue" comes_true 5 is 0 field 1 pending
 ok "each kind of request ends at its timeout" step timeouts
 ok "a blocking proposal that is retried on two nodes is delivered once" retry_is_delivered_once
 ok "stop the second node again" eval 'stop_node 2 && is_state 1 no-quorum ""'
-ok "a deletion ends each request and learner once" deletion_ends_all
+ok "a deletion ends each request and learner once, and cancellations still wait" deletion_ends_all
 ok "stop the other groups" eval 'px 1 group del spare && px 2 group del spare && rmmod paxos_callbacks'
 ok "no kernel warning" no_warning

@@ -43,7 +43,7 @@ struct job {
 
 static struct paxos_group *group, *spare;
 static struct paxos_learner learner;
-static struct job jobs[2];
+static struct job jobs[3];
 static struct {
 	struct probe a, b, c, value, trimmed, snapshot, stopped;
 } probes;
@@ -561,6 +561,10 @@ static void step_deleted(void)
 {
 	int i;
 
+	/* Only a callback that a cancellation has taken can outlast the deletion. */
+	probes.b.hold = 1;
+	CHECK(!submit(PROPOSAL, done, &probes.b));
+	start_blocked(&jobs[2], cancel, &probes.b);
 	probes.a.hold = MANY;
 	for (i = 0; i < MANY; i++)
 		CHECK(!submit(i % KINDS, done, &probes.a));
@@ -568,12 +572,16 @@ static void step_deleted(void)
 	learn(&ops, status().delivered + 1);
 	pr_info("waiting for the deletion\n");
 	CHECK(comes_true(probes.a.calls == MANY) && probes.a.err == -ESHUTDOWN);
-	start_blocked(&jobs[1], cancel, NULL);
+	start_blocked(&jobs[1], cancel, &probes.a);
 	release(&probes.a);
 	CHECK(comes_true(jobs[0].returned && jobs[1].returned && probes.stopped.calls));
 	CHECK(jobs[0].result == -ESHUTDOWN && probes.stopped.err == -ESHUTDOWN);
 	CHECK(submit(PROPOSAL, done, &probes.a) == -ESHUTDOWN);
 	CHECK(stays_false(probes.a.calls != MANY) && probes.a.errors == MANY);
+	start_blocked(&jobs[1], cancel, NULL);
+	release(&probes.b);
+	CHECK(comes_true(jobs[1].returned && jobs[2].returned));
+	CHECK(probes.b.calls == 1 && probes.b.cancelled == 1);
 }
 
 static const struct {
