@@ -8,7 +8,7 @@
 # KERNEL is a name that kernel.sh accepts, or a directory that it printed.  The
 # initramfs contains busybox, bash, ip, tc, dmsetup, nsenter, chrt, comm, drivers,
 # and the lab's init, leaks and scratch-ext4.  /bin/sh is bash, because busybox's
-# shell would run its own limited ip and tc.
+# shell would run its own limited ip and tc.  PAXOS_LAB_DRIVERS names more drivers.
 #
 # Each SOURCE, a file or directory, is copied to DESTINATION.  A program's shared
 # libraries are copied with it, and a module's dependencies are loaded at boot.
@@ -24,7 +24,8 @@ modules="virtio_pci virtio_blk virtio_net virtio_console virtio_scsi sd_mod
 	 nf_tables nft_nat nft_masq nft_chain_nat
 	 null_blk brd loop overlay ext4 dm-mod dm-flakey dm-log-writes dm-delay dm-dust dm-thin-pool
 	 vfat nls_cp437 nls_ascii zram lzo-rle
-	 libcrc32c crc32c_generic crc32c-intel libchacha20poly1305 ipv6"
+	 libcrc32c crc32c_generic crc32c-intel libchacha20poly1305 ipv6
+	 ${PAXOS_LAB_DRIVERS-}"
 # Busybox has no such, or smaller ones; and its nsenter would start its own small ip and tc.
 programs="ip tc dmsetup nsenter chrt comm"
 
@@ -127,7 +128,7 @@ done
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-key=$(cat "$lab"/{initramfs.sh,init,leaks,scratch-ext4} "$kernel/env" | sha256sum)
+key=$(cat "$lab"/{initramfs.sh,init,leaks,scratch-ext4} "$kernel/env" - <<<"$modules" | sha256sum)
 base=$cache/initramfs-${key:0:16}
 if [ ! -e "$base" ]; then
 	root=$scratch/base

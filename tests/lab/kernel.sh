@@ -5,6 +5,7 @@
 #
 #	kernel.sh stock		the current kernel of the host's release: Debian's cloud kernel or
 #				Ubuntu's generic one
+#	kernel.sh stock-generic	its kernel for physical machines, which has more drivers
 #	kernel.sh stock-rt	Debian's current kernel with PREEMPT_RT
 #	kernel.sh stock-arm64	its cloud kernel for arm64, with the programs that its guests need
 #	kernel.sh stock-oldest	the oldest cloud kernel in the archive of the host's release
@@ -264,6 +265,8 @@ source_version() {
 case "${1-}" in
 stock)
 	if [ "$(distribution)" = ubuntu ]; then stock generic; else stock cloud-amd64; fi ;;
+stock-generic)
+	if [ "$(distribution)" = ubuntu ]; then stock generic; else stock amd64; fi ;;
 stock-rt)
 	stock rt-amd64 ;;
 stock-arm64)
