@@ -28,6 +28,15 @@ part release large-journals 240 - "Trims and formatting stay cheap on a large jo
 part release reused 30 +disks "A disk that another program took over is not written. udev knows journals." \
 	in_guest stock lab 900 reused --virtual-time --file={/sbin/{sfdisk,wipefs},/bin/{lsblk,udevadm}}:/bin/ \
 	--file={/lib/udev/rules.d/60-{block,persistent-storage}.rules,userspace/contrib/udev/61-paxos.rules.in}:/rules/
+part release volumes 45 - "SCSI disks, multipath, dm-crypt, dm-integrity and RAID, also while they fail." \
+	server_volumes
+
+server_volumes() {
+	local mdadm drivers="scsi_debug raid1 raid10 raid456 dm-crypt xts ecb dm-integrity dm-round-robin"
+	mdadm=$(tests/lab/unpacked mdadm) &&
+		PAXOS_LAB_DRIVERS=$drivers in_guest stock full 900 volumes --virtual-time \
+			--file "$mdadm:/bin/"
+}
 
 volatile_storage() { # scale
 	in_guest stock "$1" 900 volatile --virtual-time --file={/sbin/mkfs.ext4,/usr/sbin/e4defrag}:/bin/

@@ -30,6 +30,8 @@ part release stock-trixie 500 root "Debian 13: the cluster tests, locks/quick an
 part release stock-sid 500 root "Debian unstable: the same." newer_kernel_tests stock-sid
 part release stock-rt 600 - "PREEMPT_RT on two CPUs: the cluster tests and locks/quick." preempt_rt_tests
 part release stock-arm64 600 +arm64 "Debian 12 for arm64: the cluster tests." arm64_tests
+part release drivers 230 - "NVMe, AHCI and vmxnet3 on two NUMA nodes, with resets and CPU hotplug." \
+	server_hardware
 part release mixed 100 +arm64 "x86-64 and arm64 hosts form a group, and recover each other's disks." mixed_group
 # Debian 12's kernel lacks CONFIG_VMGENID, so it cannot detect a restored snapshot.
 part release vm-snapshots 100 root "A migrated VM continues, and a restored one stops voting." \
@@ -122,5 +124,28 @@ mixed_group() {
 	local arm64
 	arm64=$(modules stock-arm64) && with_module stock tests/system/mixed --arm64-module "$arm64"
 }
+
+# Debian's cloud kernel has no AHCI driver.  The first NVMe disk has sectors of 4 KiB and a small
+# transfer limit, and the second has protection information.
+server_hardware() (
+	disks=$(mktemp -d) || exit
+	trap 'rm -r "$disks"' EXIT
+	machine="-smp 4,sockets=2,cores=2"
+	for i in 0 1; do
+		machine+=" -object memory-backend-ram,id=m$i,size=768M"
+		machine+=" -numa node,memdev=m$i,cpus=$((2 * i))-$((2 * i + 1))"
+	done
+	for i in 1 2 3; do
+		truncate -s 32M "$disks/$i"
+		machine+=" -drive if=none,id=x$i,format=raw,cache=unsafe,file=$disks/$i"
+		machine+=" -netdev hubport,id=h$i,hubid=7 -device vmxnet3,netdev=h$i,romfile="
+	done
+	machine+=" -device nvme,id=c1,serial=1,mdts=2
+		-device nvme-ns,bus=c1,drive=x1,logical_block_size=4096,physical_block_size=4096
+		-device nvme,id=c2,serial=2 -device nvme-ns,bus=c2,drive=x2,ms=8,pi=1
+		-device ide-hd,bus=ide.0,drive=x3,physical_block_size=4096"
+	PAXOS_LAB_DRIVERS="ahci nvme vmxnet3" in_guest stock-generic full 900 drivers \
+		--cpus 4 --append isolcpus=3 --qemu="$machine"
+)
 
 other_toolchains() { tests/system/toolchains && builds_for clang; }

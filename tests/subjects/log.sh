@@ -33,6 +33,8 @@ part release protocol-long 420 - "Bad links, MTUs, NAT, two networks, stale and 
 	in_guest stock "$(sized lab long)" 2400 \
 	"mtu modes full trim inspect rollback salvage stalls freezer strict admin links nat networks" \
 	--virtual-time --file /usr/sbin/nft:/bin/
+part release stacks 60 - "Bonds, VLANs, VXLAN, extreme MTUs, a stateful firewall and fq." \
+	server_stacks
 part release reports 100 - "Members report their claims, and a tie-breaker trims by itself." report_tests
 part release bounds 310 - "The limits on the memory and CPU time that local users can take." \
 	in_guest stock lab 3600 bounds --virtual-time --memory 2048
@@ -58,6 +60,13 @@ checked_selftests() { # flags of slub_debug, selftest files
 }
 
 fragmented_on() { in_guest "$1" full 600 fragmented --virtual-time --memory 512; } # kernel
+
+server_stacks() {
+	local ethtool
+	ethtool=$(tests/lab/unpacked ethtool) &&
+		PAXOS_LAB_DRIVERS="bonding 8021q vxlan sch_fq nft_ct" in_guest stock full 900 \
+			stacks --virtual-time --file={"$ethtool",/usr/sbin/nft,"$(command -v genl)"}:/bin/
+}
 
 report_tests() { in_guest stock lab 900 reports --virtual-time && library_tests full 900 tiebreaker; }
 
