@@ -78,7 +78,7 @@ large_device() {
 		losetup "$device" $saved/large && recover 2 $saved/log --to "$device" --force &&
 		holds_values 2 && size=$(paxosctl -j inspect "$device" | grep -o '"ring":[^}]*') &&
 		stop_node 2 && losetup -d "$device" && rm $saved/large &&
-		[ "$(json_value bytes "$size")" -le $((2 * 512 * $(sectors "$(disk_of 2)"))) ]
+		[ "$(json_value bytes "$size")" -le $((512 * $(sectors "$(disk_of 2)"))) ]
 }
 
 # As in "Prepare another host": host 4 gets the disk of node 2, and the file of host 3.

@@ -131,28 +131,46 @@ static void build_super(struct paxos_super *super, const struct merge *merge,
 			super->ancestor[i].through = cpu_to_le64(merge->identical);
 }
 
-static uint64_t old_ring_size(const struct merge *merge, unsigned int disk)
+static uint64_t largest_old_ring(const struct merge *merge)
 {
-	return port_max(merge->disk[disk].seen->ring.size, merge->disk[disk].seen->backup_of);
-}
-
-/* Formatting a whole device can take hours.  This leaves space even if all journals were full. */
-static uint64_t new_ring_size(const struct merge *merge, uint64_t device_size)
-{
-	uint64_t sum = 0;
+	uint64_t size = 0;
 
 	for (unsigned int i = 0; i < merge->disks; i++)
-		sum += old_ring_size(merge, i);
-	return port_min(2 * sum, layout_ring_size(device_size));
+		size = port_max(size, port_max(merge->disk[i].seen->ring.size,
+					       merge->disk[i].seen->backup_of));
+	return size;
 }
 
-static int format_ring(struct writer *writer, const struct layout *layout)
+static bool indexes_all_slots(const struct writer *writer)
 {
+	return writer->merge->last - writer->merge->trim <= paxos_ring_slots(&writer->ring);
+}
+
+/*
+ * Formatting a whole device can take hours, so the ring shrinks once the log is written.  It holds
+ * as much as the old journals did, and has free space even if they were full.
+ */
+static void shrink_ring(struct writer *writer)
+{
+	uint64_t most = writer->ring.size, used = writer->offset - PAXOS_RING_OFFSET;
+
+	writer->ring.size = port_max(largest_old_ring(writer->merge), 2 * used);
+	while (!indexes_all_slots(writer))
+		writer->ring.size *= 2;
+	writer->ring.size = port_min(writer->ring.size, most);
+	writer->super.ring_size = cpu_to_le64(writer->ring.size);
+}
+
+/* The batches have their own stamps. */
+static int format_rest(struct writer *writer)
+{
+	struct layout layout = { .ring_size = writer->ring.size };
 	struct progress progress;
 	int error;
 
-	progress_start(&progress, "formatting", layout->ring_size);
-	error = stamp_ring(writer->fd, layout, &progress);
+	memcpy(layout.disk, writer->super.disk, sizeof(layout.disk));
+	progress_start(&progress, "formatting", layout.ring_size);
+	error = stamp_rest(writer->fd, &layout, writer->offset - PAXOS_RING_OFFSET, &progress);
 	progress_end(&progress);
 	return error;
 }
@@ -160,18 +178,14 @@ static int format_ring(struct writer *writer, const struct layout *layout)
 static int write_disk(struct writer *writer, uint64_t size)
 {
 	struct merge *merge = writer->merge;
-	struct layout layout = { .device_size = size, .ring_size = new_ring_size(merge, size) };
+	struct layout layout = { .device_size = size, .ring_size = layout_ring_size(size) };
 	int code, error;
 
 	build_super(&writer->super, merge, &layout);
 	paxos_super_ring(&writer->super, &writer->ring);
-	if (!layout.ring_size || merge->last - merge->trim > paxos_ring_slots(&writer->ring))
+	if (!layout.ring_size || !indexes_all_slots(writer))
 		return too_small(writer);
-	memcpy(layout.disk, writer->super.disk, sizeof(layout.disk));
 	device_try_direct_io(writer->fd);
-	error = writer->preview ? 0 : format_ring(writer, &layout);
-	if (error)
-		return write_failed(writer, error);
 
 	writer->hard_state = (struct paxos_hard_state) {
 		.promised = merge->promised,
@@ -185,22 +199,20 @@ static int write_disk(struct writer *writer, uint64_t size)
 	       write_batch(writer);
 	if (code || writer->preview)
 		return code;
-	error = fsync(writer->fd) ? -errno :
+	shrink_ring(writer);
+	error = format_rest(writer) ?:
 		super_replace(writer->fd, &writer->super, 0, &writer->super, size);
 	return error ? write_failed(writer, error) : EXIT_DONE;
 }
 
 static int write_file(struct writer *writer)
 {
-	const struct merge *merge = writer->merge;
-	uint64_t ring_size = 0;
+	uint64_t ring_size = largest_old_ring(writer->merge);
 	struct backing file;
 	int code = backing_begin(&file, writer->path);
 
 	if (code)
 		return code;
-	for (unsigned int i = 0; i < merge->disks; i++)
-		ring_size = port_max(ring_size, old_ring_size(merge, i));
 	writer->fd = file.fd;
 	if (file.size)
 		code = fail(EXIT_REFUSED, "%s already exists: give the name of a new file",
