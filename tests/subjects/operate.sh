@@ -16,9 +16,13 @@ part release enroll 140 - "create and join when they are repeated, killed at eac
 	in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" "${with_ext4[@]}"
 part release setup 60 - "Host names under glibc's and systemd's resolvers, and the advice for slips in create." \
 	with_resolvers in_guest stock full 900 enroll-setup --virtual-time
-part release upkeep 100 - "key rotate, resize, backup and recover under load, and killed at each step." \
+part release upkeep 200 - "key rotate, resize, backup and recover under load, and killed at each step." \
 	in_guest stock lab 1800 upkeep "${with_ext4[@]}" --memory 1536
-part release procedure-cuts 460 - "The procedure commands finish their job after a power cut at each step." \
+part release growth 110 - "resize stops a node only briefly and wastes no space; a restore formats little." \
+	in_guest stock lab 1800 growth "${with_ext4[@]}" --memory 2560
+part release growth-released 70 history "The same on the previous release's module, with less added space." \
+	on_released_module in_guest stock full 900 growth "${with_ext4[@]}"
+part release procedure-cuts 520 - "The procedure commands finish their job after a power cut at each step." \
 	with_module stock tests/system/procedure-cuts
 # shellcheck disable=SC2046 # several words
 part release operator 170 - "Seeded sequences of procedures and mistakes, under load." \
@@ -31,6 +35,11 @@ part release outcomes-long 270 - "More seeded faults, in groups of many shapes a
 part release bpftrace 55 - "The tracing scripts run under Debian's bpftrace." tests/system/bpftrace
 part release alerts 10 - "promtool accepts the metrics, and the alert rules pass their tests." \
 	flock userspace tests/system/alerts
+
+on_released_module() { # command...
+	local directory
+	directory=$(tests/lab/released "$(previous_release)" module) && MODULES=$directory "$@"
+}
 
 with_resolvers() { # command that takes the guest's options...
 	local directory

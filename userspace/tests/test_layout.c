@@ -193,6 +193,31 @@ static void test_replace(void)
 	close(fd);
 }
 
+/* The ring grows over the last two copies, which are in use until they have moved. */
+static void test_growth(void)
+{
+	const uint64_t ring_size = 22u << 20;
+	const uint64_t size = PAXOS_RING_OFFSET + ring_size + PAXOS_RING_TAIL;
+	uint64_t address = PAXOS_RING_OFFSET;
+	struct paxos_super old = *copy_at(0);
+	FILE *file = tmpfile();
+	int fd = file ? fileno(file) : -1;
+
+	device = realloc(device, size);
+	if (!device || write_at(fd, device, DEVICE_SIZE, 0) || ftruncate(fd, size))
+		abort();
+	tap_ok(!stamp_added(fd, &old, ring_size, NULL) &&
+	       pread(fd, device, size, 0) == (ssize_t)size && all_copies_valid(),
+	       "formatting the added space spares the superblock copies");
+	if (super_extend(fd, &old, size) || pread(fd, device, size, 0) != (ssize_t)size)
+		abort();
+	while (address < size && stamp_is_right(address))
+		address += PAXOS_SECTOR_SIZE;
+	tap_ok(address == PAXOS_RING_OFFSET + ring_size,
+	       "once they have moved, every sector of the larger ring has its stamp");
+	fclose(file);
+}
+
 /* Does a format whose writes take a minute each print anything on standard error? */
 static bool slow_format_prints(bool json)
 {
@@ -247,6 +272,7 @@ int main(void)
 	test_stamps();
 	test_replace();
 	test_estimate();
+	test_growth();
 	free(device);
 	return tap_done();
 }

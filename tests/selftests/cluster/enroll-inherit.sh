@@ -98,6 +98,7 @@ running_clone() {
 }
 
 moved_journal() { on 2 resize "$(conf 2)" /tmp/host2/moved && unchanged create 2; }
+formats_first() { on 2 resize "$(conf 2)" --size 21M -j | grep -F '"format","wait","stop"'; }
 port_in_use() { refuses 2 "as in HOST:7401" on 1 create /tmp/host1/jobs.conf 10.1.0.1 --size 16M; }
 lost_key() { wipe 1 && refuses 2 "copy its key from there" create 1 && [ ! -e "$(key_of 1)" ]; }
 
@@ -113,6 +114,7 @@ ok "a refused join leaves the file, the disk and the node" refusal_changes_nothi
 ok "a forgotten port joins no other group, but names may differ" other_group
 ok "a running clone becomes a new member" running_clone
 ok "create accepts a journal that resize has moved" moved_journal
+ok "resize formats the added space before it stops the node" formats_first
 ok "a second group is told to use another port" port_in_use
 ok "a wiped first host does not generate a second key" lost_key
 mv /tmp/group.saved /etc/group

@@ -168,6 +168,35 @@ growth_survives() { # step size
 		has_size 1 "$2" && is_well 1 && unchanged with_conf 1 resize --size "$2M"
 }
 
+file_mib() { echo $(($(stat -c %s /tmp/1.img) >> 20)); }
+
+# The kill has left stamps for a larger journal.  Once the copies have moved, the file stays long.
+smaller_repetition() { # step, size, MiB of the file afterwards
+	killed_at "$1" with_conf 1 resize --size $(($2 + 1))M && reboot_node 1 &&
+		has_size 1 "$2" && is_well 1 && is "$3" file_mib && is_intact 1
+}
+
+# inspect checks the stamp of every sector.
+is_intact() { stop_node "$1" && with_conf "$1" inspect && reboot_node "$1"; } # host
+
+# Host 3 has a device of 20 MiB at first, so its last superblock copies lie in the added space.
+grown_device_survives() { # step size
+	killed_at "$1" with_conf 3 resize --size "$2M" && reboot_node 3 && is_intact 3
+}
+
+# A refusal after the formatting must not shorten the file of a node that has restarted meanwhile.
+late_refusal() { # MiB of the file afterwards, command during the pause...
+	local before pid
+	before=$(stat -c %b /tmp/1.img)
+	PAXOSCTL_STOP_AT=format nsenter --net=/run/netns/n1 \
+		paxosctl resize "$(conf 1)" --size 60M -t 5 &
+	pid=$!
+	comes_true 20 grep -q '^State:.T' /proc/$pid/status && "${@:2}" && stop_node 2
+	kill -CONT $pid
+	! wait $pid && reboot_node 2 && px 1 propose kv refused && is_well 1 && is "$1" file_mib &&
+		[ "$(stat -c %b /tmp/1.img)" -le $((before + 16)) ]
+}
+
 # Between the kill and the repetition, the node runs from whatever its file names.
 move_survives() { # step
 	local from to
@@ -191,7 +220,7 @@ stale_copy_is_refused() {
 # Only the first superblock copy has the new size.
 half_extension_starts() {
 	stop_node 1 && dd if=/tmp/1.img of=/tmp/copy1 bs=4k skip=1 count=1 &&
-		killed_at format with_conf 1 resize --size 44M &&
+		killed_at copy with_conf 1 resize --size 54M &&
 		dd if=/tmp/copy1 of=/tmp/1.img bs=4k seek=1 conv=notrunc && reboot_node 1
 }
 
@@ -201,21 +230,34 @@ needed_node_stays() {
 }
 
 begin "resize"
+echo "0 40960 linear $(raw_of 3) 0" | remap 3
 ok "a group starts" found
+heal 3
 ok "its journals are trimmed near their end" wrap_around
 ok "and wrap around" fill 1 260
 ok "a growth that cannot hold the wrapped part is refused" \
 	refuses 2 'use a size of at least' with_conf 1 resize --size 16400K
 mib=24
-for step in switch wait stop extend format copy start 'done'; do
+for step in switch check allocate format wait stop extend copy start 'done'; do
 	ok "growing a file survives a kill at $step" under_load 2 growth_survives $step $((mib += 2))
 done
+for step in wait extend; do
+	ok "a smaller size follows a kill at $step" smaller_repetition $step $((mib += 2)) $mib
+done
+ok "a smaller size follows a kill at switch" smaller_repetition switch $((mib += 2)) $((mib + 1))
+ok "a refusal after the formatting restores the file" late_refusal $((mib + 1)) true
+ok "or only frees its blocks, if the node has restarted" late_refusal 60 reboot_node 1
 ok "a node starts after a cut between two superblock copies" half_extension_starts
 for step in format wait stop copy configure retire start 'done'; do
 	ok "a move survives a kill at $step" under_load 1 move_survives $step
 done
 ok "a copy whose source has run since never starts" stale_copy_is_refused
 ok "a node that the quorum needs is not stopped" needed_node_stays
+mib=36
+for step in format wait stop extend copy; do
+	ok "a device that has grown survives a kill at $step" \
+		under_load 1 grown_device_survives $step $((mib -= 1))
+done
 ok "a wrapped journal grows to its whole block device" with_conf 3 resize
 ok "the logs are the same" same_logs 3
 for host in 1 2 3; do ok "node $host has every acknowledged value" holds_all $host; done

@@ -20,6 +20,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -34,6 +35,7 @@
 #define RELEASE_WAIT_MS 1000	/* a closed loop device detaches late if udev is probing it */
 #define RELEASE_POLL_MS 10
 #define SCAN_BYTES (64u << 10)
+#define FALLOCATE_BYTES (128u << 20)
 
 bool backing_is_file(const char *path)
 {
@@ -269,10 +271,43 @@ static bool has_space(const struct backing *file)
 	       (uint64_t)space.f_bfree * space.f_frsize + status.st_blocks * 512ull >= file->size;
 }
 
+/* Each call locks the file against the writes of a running node, so it must be short. */
+int backing_fallocate(int fd, int mode, uint64_t start, uint64_t end)
+{
+	for (uint64_t at = start; at < end; at += FALLOCATE_BYTES)
+		if (fallocate(fd, mode, at, MIN(end - at, FALLOCATE_BYTES)))
+			return -errno;
+	return 0;
+}
+
+/* Returns 0 or a negative errno. */
+static int lengthen(int fd, uint64_t size)
+{
+	struct stat status;
+
+	return fstat(fd, &status) || ((uint64_t)status.st_size < size && ftruncate(fd, size)) ?
+	       -errno : 0;
+}
+
+int backing_reserve(const struct backing *file, uint64_t start)
+{
+	int error = has_space(file) ? backing_fallocate(file->fd, 0, start, file->size) : -ENOSPC;
+
+	if (error == -EOPNOTSUPP)
+		error = lengthen(file->fd, file->size);
+	if (!error)
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED,
+		    "cannot allocate %" PRIu64 " MiB for %s: %s; free some space, or %s",
+		    file->size >> 20, file->path, strerror(-error),
+		    file->for_copy ? "name a device or a new file on another file system" :
+				     "give a smaller --size");
+}
+
 int backing_allocate(struct backing *file, uint64_t ring_size)
 {
 	uint64_t needed;
-	int error = 0;
+	int code;
 
 	if (ring_size >= PAXOS_RING_LIMIT)
 		return fail(EXIT_REFUSED, "a journal must be smaller than %" PRIu64 " bytes",
@@ -286,17 +321,9 @@ int backing_allocate(struct backing *file, uint64_t ring_size)
 	file->size = (file->size + PAXOS_BLOCK_SIZE - 1) & ~(uint64_t)(PAXOS_BLOCK_SIZE - 1);
 	if (!file->old_size)
 		enable_checksums(file);
-	if (!has_space(file))
-		error = ENOSPC;
-	else if (fallocate(file->fd, 0, 0, file->size) &&
-		 (errno != EOPNOTSUPP || ftruncate(file->fd, file->size)))
-		error = errno;
-	if (error)
-		return fail(EXIT_REFUSED,
-			    "cannot allocate %" PRIu64 " MiB for %s: %s; free some space, or %s",
-			    file->size >> 20, file->path, strerror(error),
-			    file->for_copy ? "name a device or a new file on another file system" :
-					     "give a smaller --size");
+	code = backing_reserve(file, 0);
+	if (code)
+		return code;
 	/* The log is stored unencrypted. */
 	if (fchmod(file->fd, 0600))
 		warning("cannot set the mode of %s to 0600: %s", file->path, strerror(errno));

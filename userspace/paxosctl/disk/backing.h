@@ -24,6 +24,9 @@ void backing_await_release(const char *path);
 /* Is the file @path a complete, durable copy of the loop device @device, which may be in use? */
 bool backing_is_copy(const char *path, const char *device);
 
+/* fallocate() from @start up to @end, if that is later.  Returns 0 or a negative errno. */
+int backing_fallocate(int fd, int mode, uint64_t start, uint64_t end);
+
 /* A backing file while it is formatted. */
 struct backing {
 	const char *path;
@@ -47,6 +50,8 @@ int backing_begin(struct backing *file, const char *path);
 int backing_check_blank(const struct backing *file);
 /* Allocates the file, and grows it to hold a journal of @ring_size bytes (0: any). */
 int backing_allocate(struct backing *file, uint64_t ring_size);
+/* Allocates the bytes from @start up to @file->size.  A longer file keeps its length. */
+int backing_reserve(const struct backing *file, uint64_t start);
 /* If @code is 0, makes the file durable under its name.  Otherwise removes or shrinks it. */
 int backing_finish(struct backing *file, int code);
 

@@ -54,7 +54,7 @@ int super_replace(int fd, const struct paxos_super *now, unsigned int stale,
 		  const struct paxos_super *next, uint64_t size);
 /* Like super_replace(), but finds the stale copies, and gives @next the next sequence number. */
 int super_advance(int fd, const struct paxos_super *now, struct paxos_super *next);
-/* Moves the last two copies to the end of a device that has grown to @size. */
+/* Moves the last two copies to the end of a device that has grown to @size; stamps their place. */
 int super_extend(int fd, const struct paxos_super *now, uint64_t size);
 /* Completes a super_extend() that was cut off at the one point where the module refuses it. */
 int super_finish_extension(int fd, uint64_t size);
@@ -63,6 +63,12 @@ bool super_read(int fd, uint64_t size, struct paxos_super *super);
 int stamp_ring(int fd, const struct layout *layout, struct progress *progress);
 /* The same, except for the first @kept bytes of the ring. */
 int stamp_rest(int fd, const struct layout *layout, uint64_t kept, struct progress *progress);
+/*
+ * Stamps what the ring of @super lacks to have @ring_size bytes, except the place of the last two
+ * superblock copies.  The node may be running.
+ */
+int stamp_added(int fd, const struct paxos_super *super, uint64_t ring_size,
+		struct progress *progress);
 
 /* The whole of it, in the order that leaves no mixture behind if it is cut off. */
 int layout_write(int fd, const struct layout *layout, struct progress *progress);

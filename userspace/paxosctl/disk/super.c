@@ -162,6 +162,8 @@ int super_advance(int fd, const struct paxos_super *now, struct paxos_super *nex
 	return super_replace(fd, now, stale_copies(fd, now), next, le64toh(now->device_size));
 }
 
+static int stamp_last_copies(int fd, const struct paxos_super *super);
+
 /* The first two copies say where the others are, so they are written last. */
 int super_extend(int fd, const struct paxos_super *now, uint64_t size)
 {
@@ -170,7 +172,8 @@ int super_extend(int fd, const struct paxos_super *now, uint64_t size)
 	next.sequence = htole64(le64toh(now->sequence) + 1);
 	next.device_size = htole64(size);
 	return write_each(fd, now, stale_copies(fd, now), le64toh(now->device_size)) ?:
-	       write_each(fd, &next, 0xc, size) ?: write_each(fd, &next, 0x3, size);
+	       write_each(fd, &next, 0xc, size) ?: write_each(fd, &next, 0x3, size) ?:
+	       stamp_last_copies(fd, now);
 }
 
 int super_finish_extension(int fd, uint64_t size)
@@ -202,10 +205,21 @@ int layout_write(int fd, const struct layout *layout, struct progress *progress)
 
 /* Of one write.  The block layer splits it into commands that the device carries out at once. */
 #define STAMP_BYTES (8u << 20)
+/* The same beside a running node, whose commits may have to wait for a whole write. */
+#define STAMP_BYTES_SHARED (1u << 20)
 
 #define ESTIMATE_AFTER_S 5
 
+/* The offsets are from the start of the ring. */
+struct stamping {
+	const uint8_t *disk;
+	uint64_t start, end;
+	uint64_t spared;	/* unless 0, PAXOS_RING_TAIL bytes are skipped here */
+	unsigned int write_bytes;
+};
+
 struct pace {
+	uint64_t start;		/* bytes that needed no stamps */
 	uint64_t began_us;
 	uint64_t next_line_s;	/* seconds after the beginning */
 	bool advised;
@@ -218,7 +232,7 @@ struct pace {
 static void report_stamped(struct progress *progress, uint64_t done, struct pace *pace)
 {
 	double took_s = (now_us() - pace->began_us) / 1e6;
-	unsigned int left_min = took_s * (progress->total - done) / done / 60;
+	unsigned int left_min = took_s * (progress->total - done) / (done - pace->start) / 60;
 	char note[80];
 	int length = snprintf(note, sizeof(note), "%llu of %llu MiB",
 			      (unsigned long long)done >> 20,
@@ -236,20 +250,28 @@ static void report_stamped(struct progress *progress, uint64_t done, struct pace
 	progress_update(progress, done, note);
 }
 
-static int stamp_all(int fd, const struct layout *layout, uint64_t done,
-		     struct paxos_sector *sector, struct progress *progress)
+static int stamp_all(int fd, const struct stamping *job, struct paxos_sector *sector,
+		     struct progress *progress)
 {
-	struct pace pace = { .began_us = now_us(), .next_line_s = ESTIMATE_AFTER_S };
-	struct paxos_super super;
+	struct pace pace = {
+		.start = job->start, .began_us = now_us(), .next_line_s = ESTIMATE_AFTER_S,
+	};
+	struct paxos_super super = { 0 };
 	struct paxos_ring ring;
+	uint64_t done = job->start;
 
-	super_build(&super, layout, 0);
+	memcpy(super.disk, job->disk, sizeof(super.disk));
 	paxos_super_ring(&super, &ring);
-	while (done < layout->ring_size) {
-		uint64_t left = layout->ring_size - done, address = PAXOS_RING_OFFSET + done;
-		unsigned int length = left < STAMP_BYTES ? left : STAMP_BYTES;
+	while (done < job->end) {
+		uint64_t end = done < job->spared ? port_min(job->spared, job->end) : job->end;
+		unsigned int length = port_min(end - done, (uint64_t)job->write_bytes);
+		uint64_t address = PAXOS_RING_OFFSET + done;
 		int error;
 
+		if (job->spared && done == job->spared) {
+			done += PAXOS_RING_TAIL;
+			continue;
+		}
 		for (unsigned int i = 0; i < length / PAXOS_SECTOR_SIZE; i++)
 			paxos_sector_seal(&sector[i], &ring, 0, address + i * PAXOS_SECTOR_SIZE,
 					  PAXOS_SECTOR_EMPTY_CSUM);
@@ -257,22 +279,60 @@ static int stamp_all(int fd, const struct layout *layout, uint64_t done,
 		if (error)
 			return error;
 		done += length;
-		report_stamped(progress, done, &pace);
+		if (progress)
+			report_stamped(progress, done, &pace);
 	}
 	return fsync(fd) ? -errno : 0;
 }
 
-int stamp_rest(int fd, const struct layout *layout, uint64_t kept, struct progress *progress)
+static int stamp(int fd, const struct stamping *job, struct progress *progress)
 {
-	struct paxos_sector *sector = aligned_alloc(PAXOS_BLOCK_SIZE, STAMP_BYTES);
+	struct paxos_sector *sector = aligned_alloc(PAXOS_BLOCK_SIZE, job->write_bytes);
 	int error;
 
 	if (!sector)
 		return -ENOMEM;
-	memset(sector, 0, STAMP_BYTES);
-	error = stamp_all(fd, layout, kept, sector, progress);
+	memset(sector, 0, job->write_bytes);
+	error = stamp_all(fd, job, sector, progress);
 	free(sector);
 	return error;
+}
+
+/* The offset of the last two superblock copies from the start of the ring. */
+static uint64_t last_copies(const struct paxos_super *super)
+{
+	return paxos_super_offset(2, le64toh(super->device_size)) - PAXOS_RING_OFFSET;
+}
+
+static int stamp_last_copies(int fd, const struct paxos_super *super)
+{
+	const struct stamping job = {
+		.disk = super->disk, .write_bytes = PAXOS_RING_TAIL,
+		.start = last_copies(super), .end = last_copies(super) + PAXOS_RING_TAIL,
+	};
+
+	return stamp(fd, &job, NULL);
+}
+
+int stamp_added(int fd, const struct paxos_super *super, uint64_t ring_size,
+		struct progress *progress)
+{
+	const struct stamping job = {
+		.disk = super->disk, .write_bytes = STAMP_BYTES_SHARED,
+		.start = le64toh(super->ring_size), .end = ring_size, .spared = last_copies(super),
+	};
+
+	return stamp(fd, &job, progress);
+}
+
+int stamp_rest(int fd, const struct layout *layout, uint64_t kept, struct progress *progress)
+{
+	const struct stamping job = {
+		.disk = layout->disk, .write_bytes = STAMP_BYTES,
+		.start = kept, .end = layout->ring_size,
+	};
+
+	return stamp(fd, &job, progress);
 }
 
 int stamp_ring(int fd, const struct layout *layout, struct progress *progress)

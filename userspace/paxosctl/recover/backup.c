@@ -149,7 +149,7 @@ static int attempt(struct backup *backup, bool *done)
 		.size = PAXOS_RING_OFFSET + copy->ring_size + PAXOS_RING_TAIL,
 	};
 	error = ftruncate(copy->to.fd, copy->to.size) ? -errno :
-		copy_prepare(copy->to.fd, backup->from.super, 0, copy->ring_size);
+		copy_prepare(copy->to.fd, backup->from.super, copy->ring_size);
 	code = write_failed(backup, error) ?: read_super(backup);
 	if (code)
 		return code;

@@ -29,7 +29,7 @@ struct copier {
 	u8 *encoded;			/* PAXOS_LARGE_BATCH_MAX */
 };
 
-int copy_prepare(int fd, const struct paxos_super *super, uint64_t kept, uint64_t ring_size)
+int copy_prepare(int fd, const struct paxos_super *super, uint64_t ring_size)
 {
 	struct layout layout = { .ring_size = ring_size };
 	struct progress progress;
@@ -37,7 +37,7 @@ int copy_prepare(int fd, const struct paxos_super *super, uint64_t kept, uint64_
 
 	memcpy(layout.disk, super->disk, sizeof(layout.disk));
 	progress_start(&progress, "formatting", ring_size);
-	error = stamp_rest(fd, &layout, kept, &progress);
+	error = stamp_ring(fd, &layout, &progress);
 	progress_end(&progress);
 	return error;
 }

@@ -23,7 +23,7 @@ struct copy {
  * -EBADMSG: a record is corrupt.
  */
 int copy_journal(struct copy *copy);
-/* Stamps the ring of @ring_size bytes for the disk of @super, except its first @kept bytes. */
-int copy_prepare(int fd, const struct paxos_super *super, uint64_t kept, uint64_t ring_size);
+/* Stamps the ring of @ring_size bytes for the disk of @super. */
+int copy_prepare(int fd, const struct paxos_super *super, uint64_t ring_size);
 
 #endif

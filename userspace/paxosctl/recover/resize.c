@@ -4,7 +4,9 @@
  * its disk UUID, its promises and its log, so the other members see only a restart.
  *
  * In place, one superblock update switches to the larger ring.  dormant.c explains a move.  Either
- * way, the copy is replayed and compared with the original before anything refers to it.
+ * way, the new space is formatted while the node runs, and the copy is replayed and compared with
+ * the original before anything refers to it.  Nothing records how far the formatting got, so a
+ * repetition formats all of that space again.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -24,6 +26,7 @@
 #include "copy.h"
 #include "../disk/dormant.h"
 #include "../disk/durability.h"
+#include "../disk/extension.h"
 #include "../disk/layout.h"
 #include "../group/groups.h"
 #include "procedures.h"
@@ -39,6 +42,8 @@ struct resize {
 	int rescued;			/* holds a loop device whose file was deleted, or is -1 */
 	struct paxos_super super;	/* the source's, when the command began */
 	struct backing file;		/* the destination, if that is a file */
+	struct extension extension;	/* the added space, if the journal stays in place */
+	bool extending;			/* a superblock may refer to that space */
 	struct inspection from;
 	struct copy copy;
 };
@@ -105,7 +110,7 @@ static bool is_stalled_by_space(const struct ipc_status *status)
 	       ((full && status->quorum.tolerance < 0) || machine_lacks_space(status));
 }
 
-static int stop_safely(struct resize *resize)
+static int await_safe_stop(struct resize *resize, const char *name, const char *text)
 {
 	int code = node_look(&resize->conf, &resize->status, &resize->running);
 
@@ -113,18 +118,27 @@ static int stop_safely(struct resize *resize)
 		return code;
 	/* Such a node does not vote.  Its loop device might detach itself at the stop. */
 	if (resize->status.reason_code == PAXOS_REASON_JOURNAL_DELETED &&
-	    !is_file(resize->conf.device))
+	    !is_file(resize->conf.device) && resize->rescued < 0)
 		resize->rescued = open(resize->conf.device, O_RDONLY | O_CLOEXEC);
 	if (!resize->force && resize->rescued < 0) {
 		const char *outer = output_context("the node must restart, and only --force accepts an outage: ");
 		struct ipc *ipc = ipc_get(&code);
 
-		step_wait("wait", "waiting until the node is safe to stop");
+		step_wait(name, "%s", text);
 		if (ipc)
 			code = wait_to_stop(ipc, resize->conf.group, is_stalled_by_space);
 		output_context(outer);
 	}
-	code = code ?: node_stop(&resize->conf);
+	return code;
+}
+
+static int stop_safely(struct resize *resize)
+{
+	int code = await_safe_stop(resize, "wait", "waiting until the node is safe to stop");
+
+	if (code || !resize->running)
+		return code;
+	code = node_stop(&resize->conf);
 	resize->stopped = !code;
 	return code;
 }
@@ -174,48 +188,134 @@ static int copy_and_compare(struct resize *resize)
 	return EXIT_DONE;
 }
 
+/* The size of the device that the superblocks will record. */
+static uint64_t grown_size(const struct resize *resize)
+{
+	return port_max(PAXOS_RING_OFFSET + resize->copy.ring_size + PAXOS_RING_TAIL,
+			(uint64_t)le64_to_cpu(resize->super.device_size));
+}
+
+/* Formatting can take long, so most refusals come first.  A stopped node's journal stays open. */
+static int check_growth(struct resize *resize)
+{
+	uint64_t added = grown_size(resize) - le64_to_cpu(resize->super.device_size);
+	int code;
+
+	/* The new copies must not overlap the old ones, which are in use until they have moved. */
+	if (added && added < PAXOS_RING_TAIL)
+		return fail(EXIT_REFUSED, "a journal must grow by at least %u bytes",
+			    PAXOS_RING_TAIL);
+	code = await_safe_stop(resize, "check", "checking that the node can be stopped");
+	if (code)
+		return code;
+	return resize->running ? device_check_not_reused(resize->path) : open_source(resize);
+}
+
+static int format_added(struct resize *resize)
+{
+	const struct extension *extension = &resize->extension;
+	uint64_t start = PAXOS_RING_OFFSET + le64_to_cpu(resize->super.ring_size);
+	struct progress progress;
+	int code, error;
+
+	if (extension->in_file) {
+		step("allocate", "allocating space for %s", resize->path);
+		/* An interrupted command may have allocated more. */
+		extension_release(extension, grown_size(resize), extension->length);
+		code = extension_allocate(extension, start, grown_size(resize));
+		if (code)
+			return code;
+	}
+	step("format", "formatting the added space");
+	progress_start(&progress, "formatting", resize->copy.ring_size);
+	error = stamp_added(extension->fd, &resize->super, resize->copy.ring_size, &progress);
+	progress_end(&progress);
+	return write_failed(resize, error);
+}
+
 /* The last two superblock copies must leave the space that the ring will take. */
 static int extend(struct resize *resize)
 {
 	struct inspection *from = &resize->from;
-	uint64_t size = PAXOS_RING_OFFSET + resize->copy.ring_size + PAXOS_RING_TAIL;
-	struct backing file = {
-		.path = resize->path, .fd = from->image.fd,
-		.old_size = from->image.size, .size = from->image.size, .for_copy = true,
-	};
-	int code = EXIT_DONE;
+	uint64_t size = grown_size(resize);
+	int code = extension_check(&resize->extension, from->image.fd, &resize->super);
 
-	if (size <= from->image.size)
+	if (code)
+		return code;
+	extension_release(&resize->extension, size, 0);
+	if (size == from->image.size)
 		return EXIT_DONE;
 	step("extend", "extending %s", resize->path);
-	if (backing_is_file(resize->path))
-		code = backing_allocate(&file, resize->copy.ring_size);
-	/* The new copies must not overlap the old ones, which are in use until the switch. */
-	if (!code && size < from->image.size + PAXOS_RING_TAIL)
-		code = fail(EXIT_REFUSED, "a journal must grow by at least %u bytes",
-			    PAXOS_RING_TAIL);
-	code = code ?: write_failed(resize, super_extend(from->image.fd, from->super, size));
+	resize->extending = true;
 	from->image.size = size;
-	return code ?: inspect_replay(from, NULL);
+	return write_failed(resize, super_extend(from->image.fd, from->super, size)) ?:
+	       inspect_super(from);
 }
 
 static int grow(struct resize *resize)
 {
 	struct inspection *from = &resize->from;
 	struct copy *copy = &resize->copy;
-	int code = stop_safely(resize) ?: open_source(resize) ?: extend(resize);
+	int code = check_growth(resize) ?: format_added(resize);
 
+	if (!code && resize->running)
+		code = stop_safely(resize) ?: open_source(resize);
+	code = code ?: extend(resize);
 	if (code)
 		return code;
-	step("format", "formatting the added space");
 	copy->to = from->image;
 	copy->in_place = true;
-	code = write_failed(resize, copy_prepare(copy->to.fd, from->super, from->ring.size,
-						 copy->ring_size)) ?: copy_and_compare(resize);
+	code = copy_and_compare(resize);
 	if (code)
 		return code;
 	step("switch", "switching to the larger journal");
 	return write_failed(resize, super_advance(copy->to.fd, from->super, &copy->super));
+}
+
+/* The shortest length of its file that the node accepts.  @incarnation ran when we opened it. */
+static uint64_t min_length(struct resize *resize, uint64_t incarnation)
+{
+	struct ipc_status status;
+	struct ipc *ipc;
+	int code;
+
+	if (resize->from.image.fd >= 0)
+		return 0;
+	ipc = ipc_get(&code);
+	if (ipc && !ipc_status(ipc, resize->conf.group, &status) &&
+	    status.state != PAXOS_STATE_STARTING && status.incarnation == incarnation)
+		return resize->extension.length;
+	return UINT64_MAX;
+}
+
+/* Frees the end of a file that a failure, or an earlier interruption, has left unused. */
+static void release_unused(struct resize *resize, uint64_t incarnation)
+{
+	const struct extension *extension = &resize->extension;
+	struct paxos_super super;
+
+	if (extension->length && !resize->extending &&
+	    super_read(extension->fd, lseek(extension->fd, 0, SEEK_END), &super))
+		extension_release(extension, le64_to_cpu(super.device_size),
+				  min_length(resize, incarnation));
+}
+
+static int resize_in_place(struct resize *resize)
+{
+	bool grows = resize->copy.ring_size != le64_to_cpu(resize->super.ring_size);
+	uint64_t incarnation = resize->running ? resize->status.incarnation : 0;
+	int code;
+
+	if (!grows && !is_file(resize->path))
+		return EXIT_DONE;
+	code = extension_open(&resize->extension, resize->path, &resize->super);
+	if (code)
+		return code;
+	if (grows)
+		code = grow(resize);
+	release_unused(resize, incarnation);
+	extension_close(&resize->extension);
+	return code;
 }
 
 /* An earlier move of this journal may have left a dormant copy, which can be overwritten. */
@@ -289,7 +389,7 @@ static int fill_destination(struct resize *resize)
 	copy->super.device_size = cpu_to_le64(copy->to.size);
 	dormant_set(&copy->super, DORMANT_RETIRED, &note);
 	code = write_failed(resize, super_replace(fd, NULL, 0, &copy->super, copy->to.size) ?:
-				    copy_prepare(fd, &resize->super, 0, copy->ring_size)) ?:
+				    copy_prepare(fd, &resize->super, copy->ring_size)) ?:
 	       stop_safely(resize) ?: open_source(resize) ?: copy_and_compare(resize);
 	if (code)
 		return code;
@@ -357,10 +457,7 @@ static int change_journal(struct resize *resize)
 				 "%s belongs to another cluster", conf->device);
 	if (!device_same(resize->path, conf->device))
 		return move(resize);
-	code = choose_size(resize, size);
-	if (code || resize->copy.ring_size == le64_to_cpu(resize->super.ring_size))
-		return code;
-	return grow(resize);
+	return choose_size(resize, size) ?: resize_in_place(resize);
 }
 
 static int change_and_start(struct resize *resize)
@@ -423,7 +520,8 @@ static int resize_run(const struct args *args)
 COMMAND(resize, "resize", resize_run, CATEGORY_SPACE, "GROUP [DEVICE]",
 	"grow this node's journal, or move it to another device", .example = "kv --size 1G",
 	.options = resize_options, .changes = true,
-	.notes = "The node keeps its id and its log. It is stopped once that is safe, and is "
-		 "running when the command ends. DEVICE is a blank block device or a new file. "
+	.notes = "The node keeps its id and its log. It runs while the new space is formatted, is "
+		 "stopped once that is safe, and is running when the command ends. DEVICE is a "
+		 "blank block device or a new file. "
 		 "Run it on one host at a time: concurrent commands can stop a majority.",
 	.force = "stop the node even if the group needs it, and accept a misaligned DEVICE");
