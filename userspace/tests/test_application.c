@@ -73,6 +73,11 @@ int ipc_claim_set(struct ipc *ipc, const char *name, const char *claim, uint64_t
 	return 0;
 }
 
+int ipc_disk_test(struct ipc *ipc, const char *name)
+{
+	return 0;
+}
+
 int ipc_claim_del(struct ipc *ipc, const char *name, const char *claim, uint32_t timeout_ms)
 {
 	return 0;
@@ -715,6 +720,33 @@ static void test_machine(void)
 	never_prints("status kv", "directory");
 }
 
+static void regain_majority(void)
+{
+	group.quorum.safe_to_stop = true;
+}
+
+/* Node 2 has not reported a disk test since the majority returned. */
+static void times_out_after_return(uint64_t return_us, const char *text)
+{
+	group.quorum.safe_to_stop = false;
+	later = regain_majority;
+	later_us = return_us;
+	prints("wait kv safe-to-stop", EXIT_UNKNOWN, text);
+}
+
+static void test_late_majority(void)
+{
+	begin("a majority that returns during the wait");
+	group.election_ms = 1000;
+	two->tests_disk = true;
+	two->disk_worked_ms = 100000;
+	times_out_after_return(59500000, "a working majority for only 0.5 s");
+	times_out_after_return(50000000, "node 2 has not confirmed that its disk works");
+	prints("wait kv safe-to-stop -t 1", EXIT_UNKNOWN, "node 2 has not confirmed that its disk");
+	group.quorum.safe_to_stop = false;
+	prints("wait kv safe-to-stop -t 1", EXIT_UNKNOWN, "run paxosctl status kv");
+}
+
 int main(void)
 {
 	test_trim();
@@ -728,5 +760,6 @@ int main(void)
 	test_progress();
 	test_restored();
 	test_machine();
+	test_late_majority();
 	return tap_done();
 }

@@ -53,6 +53,7 @@ struct wait {
 	bool last;		/* the timeout has passed */
 	struct verdict verdict;	/* of the current status */
 	struct safe_since safe;
+	bool was_unsafe;	/* an earlier status did not look safe to stop */
 	bool (*reached)(struct wait *wait, const struct ipc_status *status);
 	struct stall stall;
 };
@@ -144,6 +145,19 @@ static uint16_t untested_voter(const struct wait *wait, const struct ipc_status 
 	return 0;
 }
 
+static uint64_t margin_ms(const struct ipc_status *status)
+{
+	return status->heartbeat_ms ? 2 * status->heartbeat_ms : OLD_MARGIN_MS;
+}
+
+/* Have the peers had time to notice a failed link since the status began to look safe? */
+static bool has_settled(const struct wait *wait, const struct ipc_status *status)
+{
+	uint64_t notice_ms = status->election_ms * 3 / 2 + margin_ms(status);
+
+	return wait->asked_us >= wait->safe.time_us + notice_ms * 1000;
+}
+
 /*
  * A peer that was stopped a moment ago counts as up until an election timeout has passed.
  * The module's verdict therefore holds once every peer that it counts was heard from after the
@@ -155,27 +169,26 @@ static uint16_t untested_voter(const struct wait *wait, const struct ipc_status 
  */
 static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 {
-	uint64_t margin_ms = status->heartbeat_ms ? 2 * status->heartbeat_ms : OLD_MARGIN_MS;
-	uint64_t notice_ms = wait->last ? 0 : status->election_ms * 3 / 2 + margin_ms;
 	struct safe_since *since = &wait->safe;
 
 	if (status->state == PAXOS_STATE_REMOVED)
 		return true;
 	if (!status->quorum.safe_to_stop || status->reason_code == PAXOS_REASON_ENGINE_STALLED) {
 		since->time_us = 0;
+		wait->was_unsafe = true;
 		return false;
 	}
 	if (!since->time_us)
 		*since = (struct safe_since) { .time_us = now_us(), .chosen = status->chosen };
 	for (unsigned int i = 0; i < status->peers; i++) {
 		const struct ipc_peer *peer = &status->peer[i];
-		uint64_t age_us = (peer->heard_ms + margin_ms) * 1000;
+		uint64_t age_us = (peer->heard_ms + margin_ms(status)) * 1000;
 
 		if (peer->can_vote && (!peer->heard || peer->chosen < since->chosen ||
 				       since->time_us + age_us >= wait->asked_us))
 			return false;
 	}
-	return wait->asked_us >= since->time_us + notice_ms * 1000 &&
+	return (wait->last ? wait->asked_us >= since->time_us : has_settled(wait, status)) &&
 	       !untested_voter(wait, status) && !indispensable(wait, status);
 }
 
@@ -273,6 +286,11 @@ static int timed_out(const struct wait *wait, const struct ipc_status *status, i
 		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s; accept that with --force",
 			    timeout_ms / 1000.0, status->node, status->group,
 			    indispensable(wait, status));
+	/* The peers were asked for their disk tests only a moment ago, so do not blame a disk. */
+	if (wait->was_unsafe && wait->safe.time_us && !has_settled(wait, status))
+		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: the other voters have been a working majority for only %.1f s; try again",
+			    timeout_ms / 1000.0, status->node, status->group,
+			    (now_us() - wait->safe.time_us) / 1e6);
 	if (untested_voter(wait, status))
 		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: node %u has not confirmed that its disk works",
 			    timeout_ms / 1000.0, status->node, status->group,
