@@ -181,6 +181,19 @@ warns_of_an_older_format() {
 		refuses 0 'cannot detect a stale block' add_node
 }
 
+# Prints the size that the journal would have if it left $1 MiB of its file system free.
+size_leaving() { sync && echo $((((16 - $1) << 20) + $(stat -f -c '%a * %S' /mnt))); }
+
+growth_leaves_free_space() {
+	local conf=/tmp/growth/kv.conf
+	mkdir /tmp/growth && mkfs.btrfs -qfK -b 128M $with_fua >/dev/null &&
+		mount -t btrfs $with_fua /mnt &&
+		paxosctl create $conf 127.0.0.1 --device $file --size 16M && paxosctl propose kv before &&
+		refuses 2 'leave the 16 MiB' paxosctl resize $conf --force --size "$(size_leaving 0)" &&
+		paxosctl propose kv between && paxosctl resize $conf --force --size "$(size_leaving 17)" &&
+		paxosctl propose kv after && is "before between after" eval 'paxosctl learn kv --raw | xargs'
+}
+
 btrfs_in_memory() {
 	truncate -s 32M /tmp/btrfs.img && mkfs.btrfs -qfKM /tmp/btrfs.img >/dev/null &&
 		mount -t btrfs -o loop /tmp/btrfs.img /mnt && rm /tmp/btrfs.img &&
@@ -261,6 +274,8 @@ end_node
 ok "an existing file without checksums causes a warning" eval \
 	"new_mirror && touch $file && chattr-full +C $file && truncate -s 4096 $file &&
 	refuses 0 'has no checksums' new_node"
+end_node
+ok "a journal on Btrfs does not grow into the space that its writes need" growth_leaves_free_space
 end_node
 ok "create refuses Btrfs that is stored in memory" btrfs_in_memory
 end_node

@@ -204,6 +204,15 @@ static const char *file_risk(int fd, struct mount *mount)
 	return find_mount_of(fd, mount) ? mount_risk(mount, 0) : unproven;
 }
 
+bool durability_is_copy_on_write(int fd)
+{
+	struct mount mount = { 0 };
+	const char *risk = file_risk(fd, &mount);
+
+	free(mount.line);
+	return risk == copy_on_write || risk == no_checksums;
+}
+
 static bool loop_is_volatile(const struct loop_backing *backing)
 {
 	struct mount mount = { 0 };

@@ -2,8 +2,12 @@
 #ifndef PAXOSCTL_DURABILITY_H
 #define PAXOSCTL_DURABILITY_H
 
+#include <stdbool.h>
+
 struct paxos_super;
 
+/* Does an overwrite of the open file @fd need free space? */
+bool durability_is_copy_on_write(int fd);
 /*
  * Warns, once for each file system, if a journal in @fd, the open file @path, is at risk.  @source
  * is the superblock of a journal that is about to be copied there, or NULL.

@@ -8,20 +8,25 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
 #include "backing.h"
 #include "device.h"
+#include "durability.h"
 #include "extension.h"
 #include "layout.h"
 #include "loop.h"
 
 #define LOCK_PREFIX "\0paxosctl-resize-"
+#define HEADROOM_MAX (256u << 20)	/* two of the largest extents of Btrfs */
 
 /*
  * Our stamps would destroy the batches of a second command that finished first.  The running node
@@ -79,13 +84,34 @@ int extension_open(struct extension *extension, const char *path, const struct p
 	return code;
 }
 
+/*
+ * On a full copy-on-write file system, the node could neither keep running nor start again.  The
+ * copy of the log needs space there too, and is at most as large as the old journal.
+ */
+static int check_headroom(const struct extension *extension, uint64_t old_size, uint64_t size)
+{
+	uint64_t headroom = MIN(old_size, HEADROOM_MAX);
+	struct statvfs space;
+	struct stat status;
+
+	if (!durability_is_copy_on_write(extension->fd) || fstatvfs(extension->fd, &space) ||
+	    fstat(extension->fd, &status) ||
+	    (uint64_t)space.f_bavail * space.f_frsize + MIN(status.st_blocks * 512ull, size) >=
+	    size + headroom)
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED,
+		    "cannot allocate %" PRIu64 " MiB for %s and leave the %" PRIu64
+		    " MiB that its copy-on-write file system needs for the node's writes; free some space, give a smaller --size, or move the journal",
+		    size >> 20, extension->path, headroom >> 20);
+}
+
 int extension_allocate(const struct extension *extension, uint64_t start, uint64_t end)
 {
 	const struct backing file = {
 		.path = extension->path, .fd = extension->fd, .size = end, .for_copy = true,
 	};
 
-	return backing_reserve(&file, start);
+	return check_headroom(extension, start, end) ?: backing_reserve(&file, start);
 }
 
 static bool is_same(int fd, int other_fd)
