@@ -164,6 +164,11 @@ start_in_container() { # options...
 
 stop_container() { stop_node 9 && ip netns del n9; }
 
+# When a task at nice 19 wakes, CFS resumes the preempted busy task until the next tick, and passes
+# over every other task.  khugepaged does that every 10 s, which would spoil a short sample.
+khugepaged_pause=/sys/kernel/mm/transparent_hugepage/khugepaged/scan_sleep_millisecs
+[ ! -e $khugepaged_pause ] || echo 3600000 >$khugepaged_pause
+
 ok "three nodes with a round-trip time of 1 ms" three_nodes
 name="throughput beside eight busy tasks is at least 95% of that without"
 case $(uname -r) in
