@@ -19,6 +19,26 @@ static void answer_trim(struct paxos_effects *fx, u64 cookie, enum paxos_outcome
 	paxos_answer(fx, cookie, &a);
 }
 
+/* Report the trim point once its table is durable, and only once. */
+static void report_trim_point(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	if (!r->restoring && r->trim > r->snapshot.trim_reported &&
+	    paxos_is_durable(r, r->snapshot.base_lsn)) {
+		fx->trimmed = r->trim;
+		r->snapshot.trim_reported = r->trim;
+	}
+}
+
+/*
+ * The previous table may have become durable since the last flush.  Unless it is reported now,
+ * trims that follow each other closely free no space.
+ */
+static void finish_previous_trim(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	paxos_trim_flush(r, fx);
+	report_trim_point(r, fx);
+}
+
 /* Make @table the base and its slot the trim point, and drop the repairs through that slot. */
 static void set_base(struct paxos_replica *r, const struct paxos_table *table)
 {
@@ -80,7 +100,7 @@ void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64
 			    port_min(r->journal.commit.durable, r->delivered));
 		return;
 	}
-	paxos_trim_flush(r, fx);
+	finish_previous_trim(r, fx);
 	set_base(r, table);
 	record_base(r, cookie, fx);
 }
@@ -146,7 +166,7 @@ void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u
 	/* This node's proposals, and the promises that it collected, may be for skipped slots. */
 	if (r->role != PAXOS_ROLE_FOLLOWER)
 		paxos_become_follower(r);
-	paxos_trim_flush(r, fx);
+	finish_previous_trim(r, fx);
 	jump_to_table(r, table);
 	record_base(r, cookie, fx);
 	paxos_note_commit_recorded(r, r->trim, r->snapshot.base_lsn);
@@ -160,7 +180,7 @@ void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u
 void paxos_trim_to_snapshot(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
 			    struct paxos_effects *fx)
 {
-	paxos_trim_flush(r, fx);
+	finish_previous_trim(r, fx);
 	set_base(r, table);
 	record_base(r, cookie, fx);
 }
@@ -369,9 +389,5 @@ void paxos_trim_report(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	fx->skipped = r->snapshot.skipped;
 	r->snapshot.skipped = 0;
-	if (!r->restoring && r->trim > r->snapshot.trim_reported &&
-	    paxos_is_durable(r, r->snapshot.base_lsn)) {
-		fx->trimmed = r->trim;
-		r->snapshot.trim_reported = r->trim;
-	}
+	report_trim_point(r, fx);
 }

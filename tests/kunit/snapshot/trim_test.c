@@ -128,6 +128,26 @@ static void a_second_trim_waits_for_the_first(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[C].trimmed, 4ull);
 }
 
+/* The engine can step the end of one trim's write and the next trim without a flush between. */
+static void consecutive_trims_each_free_space(struct kunit *test)
+{
+	struct paxos_event written = { .type = PAXOS_EVENT_WRITTEN };
+	struct lab *lab = trimmer(test);
+	struct node *node = &lab->node[C];
+
+	learn(lab, 5);
+	lab_trim(lab, C, 3, 1);
+	lab_write_begin(lab, C);
+	node->written = node->writing;
+	written.lsn = node->written;
+	written.now_us = lab->now_us;
+	paxos_replica_step(node->replica, &written, node->fx);
+	lab_trim(lab, C, 4, 2);
+	KUNIT_EXPECT_EQ(test, node->trimmed, 3ull);
+	lab_write(lab, C);
+	KUNIT_EXPECT_EQ(test, node->trimmed, 4ull);
+}
+
 /* From the table that the superblock names, and from where what is above it begins. */
 static void a_trimmed_node_starts_again(struct kunit *test)
 {
@@ -962,6 +982,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_trim_is_answered_when_its_table_is_durable),
 	KUNIT_CASE(a_low_journal_can_be_trimmed),
 	KUNIT_CASE(a_second_trim_waits_for_the_first),
+	KUNIT_CASE(consecutive_trims_each_free_space),
 	KUNIT_CASE(a_trimmed_node_starts_again),
 	KUNIT_CASE(a_table_is_found_without_the_superblock),
 	KUNIT_CASE(a_lost_table_is_damage),
