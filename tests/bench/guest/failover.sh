@@ -1,45 +1,53 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The time without commits when the leader changes, as a client on a follower sees it.
+# The time without commits when the leader changes, as the clients see it.
 
-# pause PATIENCE_MS COMMAND...: run the command under load, which lasts until commits have resumed.
-# etcd loses requests when the leader changes, so the client does not wait long for any one reply.
+# The sample with the longest pause.  That figure is the last of each line.
+worst_pause() { awk -F : '$NF + 0 >= most { most = $NF + 0; worst = $0 } END { print worst }'; }
+
+# pause HOSTS OPTIONS COMMAND...: run the command with a client on each of the hosts.  Their load
+# lasts until commits have resumed.
 pause() {
-	local client output old=$leader
-	# Not through at(), because $! would be a shell.
-	exec {output}< <(exec nsenter --net="/run/netns/n$follower" loadgen "$system" \
-		-a "10.1.0.$follower" -p "$1" -w 30 -N -t 20000)
-	client=$!
+	local host client clients=() output outputs=() old=$leader
+	for host in $1; do
+		# shellcheck disable=SC2086 # several words; not through at(), because $! would be a shell
+		exec {output}< <(exec nsenter --net="/run/netns/n$host" loadgen "$system" \
+			-a "10.1.0.$host" $2 -w 30 -N -t 20000)
+		clients+=($!) outputs+=("$output")
+	done
 	# A pause during the warm-up would not be counted.
-	read -ru "$output"
+	for output in "${outputs[@]}"; do read -ru "$output"; done
 	# Vary the phase of the systems' timers.
 	sleep "0.0$((10 + repetition * 17 % 40))"
-	"${@:2}"
-	kill $client
-	record pause <&"$output"
-	exec {output}<&-
-	wait $client
+	"${@:3}"
+	kill "${clients[@]}"
+	for output in "${outputs[@]}"; do cat <&"$output"; done | worst_pause | record pause
+	for output in "${outputs[@]}"; do exec {output}<&-; done
+	for client in "${clients[@]}"; do wait "$client"; done
 	find_roles
 	[ "$leader" != "$old" ]
 }
 
+# etcd loses requests when the leader changes, so its clients do not wait long for any one reply.
+# Those of paxos.ko wait for each, so that a second request cannot hide a stall of the first.
+planned() { pause "$1" "$(by_system "" "-p 10")" "${@:2}"; } # hosts command...
+
 stop_leader() {
 	local old=$leader
-	pause 10 "${system}_down" "$old"
+	planned "$follower $other" "${system}_down" "$old"
 	"${system}_up" "$old"
 	settle
 }
 
-# The client is on neither the old nor the new leader.
 transfer_leader() {
-	pause 10 "${system}_transfer" "$leader" "$other"
+	planned "$leader $follower $other" "${system}_transfer" "$leader" "$other"
 	settle
 }
 
 crash_leader() {
 	local old=$leader
-	pause 20 cut_off "$old"
+	pause "$follower" "-p 20" cut_off "$old"
 	plug_in "$old"
 	settle
 }
