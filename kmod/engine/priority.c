@@ -31,6 +31,13 @@
 #define NICE_RAISED	(-19)
 
 /*
+ * Callbacks with much to do run below the engines, because preempting those splits their batches.
+ * Short runs keep the worker's nice value, since changing it would cost about as much as they do.
+ */
+#define NICE_LONG_WORK	(-15)
+#define LONG_WORK_NS	(20 * NSEC_PER_USEC)
+
+/*
  * The EEVDF scheduler lets a running task finish its time slice, whatever the nice values, unless
  * the waking task has a shorter one.  The default is at least 700 us.
  */
@@ -59,6 +66,7 @@ struct budget {
 
 static DEFINE_PER_CPU(struct budget, budgets);
 static DEFINE_PER_CPU(struct budget, work_budgets);
+static DEFINE_PER_CPU(bool, last_work_was_long);
 
 /* Charge @ns to this CPU's @budget of @limit_ns.  Return true if some of it is left. */
 static bool charge_budget(struct budget *budget, u64 limit_ns, u64 ns, unsigned long now)
@@ -152,21 +160,25 @@ static bool charge_work(u64 ns)
 	return left;
 }
 
-/* Give this run ordinary priority if its group is @confined, or if the budget is used up. */
+/* This run gets ordinary priority if its group is @confined, or if the budget is used up. */
 void paxos_priority_begin_work(struct paxos_work_priority *priority, bool confined)
 {
 	priority->nice = task_nice(current);
-	priority->lowered = priority->nice < 0 && (confined || !charge_work(0));
-	if (priority->lowered)
+	priority->raised = !confined && charge_work(0);
+	if (!priority->raised)
 		set_user_nice(current, 0);
+	else if (this_cpu_read(last_work_was_long))
+		set_user_nice(current, NICE_LONG_WORK);
 	priority->began_ns = ktime_get_ns();
 }
 
 /* This charges the elapsed time, because the CPU time of a short run is not accounted for yet. */
 void paxos_priority_end_work(const struct paxos_work_priority *priority)
 {
-	if (priority->lowered)
-		set_user_nice(current, priority->nice);
-	else if (priority->nice < 0)
-		charge_work(ktime_get_ns() - priority->began_ns);
+	u64 ns = ktime_get_ns() - priority->began_ns;
+
+	this_cpu_write(last_work_was_long, ns > LONG_WORK_NS);
+	if (priority->raised)
+		charge_work(ns);
+	set_user_nice(current, priority->nice);
 }

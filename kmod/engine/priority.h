@@ -20,7 +20,7 @@ struct paxos_priority {
 struct paxos_work_priority {
 	u64 began_ns;
 	int nice;			/* of the worker */
-	bool lowered;			/* this run has ordinary priority instead */
+	bool raised;			/* this run has high priority, and is charged for it */
 };
 
 /* All act on the calling thread, which owns @priority. */
