@@ -11,7 +11,7 @@ part ci selftests 123 - "Configuration files, netlink, permissions, hostile inpu
 	checked_selftests FZPU "$interface_files swarm follow hostile teardown"
 part ci protocol 156 - "Modes, leader transfer, membership, trimming, deduplication and streams." \
 	in_guest stock full 1500 "modes transfer members full trim sessions streams strict" --virtual-time
-part ci timing 115 - "Delays, priority, memory pressure, learners, callbacks, barriers, costs and fairness." \
+part ci timing 190 - "Delays, priority, memory pressure, learners, callbacks, barriers, costs and fairness." \
 	in_guest stock full 1500 "delay priority memory learner callbacks barrier reader costs fairness planned" --virtual-time
 # These flood a node, occupy the CPU or need a virtio disk, so they cannot run in virtual time.
 part ci realtime 96 - "Keys, flushes per commit, hibernation, and every reason for a stall." \
