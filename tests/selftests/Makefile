@@ -18,7 +18,7 @@ tool := ../../userspace/paxosctl/paxosctl
 of_tool = $(shell cd ../../userspace && printf 'print:\n\t@echo $$($1)\n' | \
 	$(MAKE) -s --no-print-directory -f Makefile -f - print)
 all: $(clients) misled wire liar starts $(redis) inject.so example bin/paxosctl bin/nsenter \
-	bin/witness bin/terminal $(lock_clients)
+	bin/witness bin/terminal bin/diskpack $(lock_clients)
 
 $(tool):
 	$(MAKE) -C ../../userspace
@@ -28,7 +28,7 @@ bin/paxosctl: $(tool) | bin
 	$(CC) -static -s -Wl,--no-warnings -o $@ $(addprefix ../../userspace/,$(call of_tool,objects)) \
 		$(shell pkg-config --static --libs $(call of_tool,PACKAGES)) -lm
 
-bin/nsenter bin/terminal: bin/%: programs/%.c | bin
+bin/nsenter bin/terminal bin/diskpack: bin/%: programs/%.c | bin
 	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
 
 bin/witness: bin/%: locks/programs/%.c | bin

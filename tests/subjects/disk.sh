@@ -6,7 +6,7 @@
 # The first two files use spare RAM disks directly, so they come before those that map them all.
 part ci storage 80 - "Disks that fail, lose writes or are mixed up. Each release's journal opens." \
 	in_guest stock full 1500 "disks flakey blocks idle stored" --virtual-time \
-	--file tests/system/upgrade/journals:/journals --file tests/lab/releases:/
+	--file tests/system/upgrade/samples:/samples --file tests/lab/releases:/
 part ci datasync 68 - "A commit to a file takes one durable write, and errors stop the commits." \
 	datasync_on stock
 part ci volatile 20 - "Storage that would lose a journal is refused, and other storage survives a power cut." \

@@ -14,6 +14,10 @@ part ci released-module 15 history "The source of the previous release's module 
 	rebuilds_module_of "$previous"
 part ci released-tools 40 history "The previous release's programs run on this module, and the reverse." \
 	swaps_tools_with "$previous"
+part ci samples 25 - "Stored data in the oldest formats opens whole, and can be used." \
+	with_module stock tests/system/upgrade/open-samples --oldest
+part release all-samples 80 - "The same for every stored sample." \
+	with_module stock tests/system/upgrade/open-samples --all
 # shellcheck disable=SC2086 # several words
 part release older-options 90 background,history "The same as released-options, for each release since 0.3.0." \
 	userspace/tests/released-options $older

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # The journal that each release once wrote opens whole, also after a change of its log format.
-# system/upgrade/store-journal describes the contents.  The guest needs /journals and /releases.
+# write_raw in system/upgrade/guest/kinds.sh has the contents.  The guest needs /samples and /releases.
 . ./hosts.sh
 modprobe loop
 
@@ -20,7 +20,8 @@ has_stored_values() { # further value...
 
 opens() { # release
 	stop_node 1 2>/dev/null
-	xzcat "/journals/$1.xz" >/tmp/stored.img && paxosctl inspect /tmp/stored.img &&
+	tar -xJOf "/samples/$1/raw.tar.xz" ./journal | diskpack unpack >/tmp/stored.img &&
+		paxosctl inspect /tmp/stored.img &&
 		start_stored && is 3 field 1 incarnation && px 1 propose kv before &&
 		has_stored_values before && px 1 member remove kv 2 &&
 		px 1 --idempotent upgrade finalize kv && px 1 propose kv after && stop_node 1 &&
