@@ -200,13 +200,22 @@ opens_locks_full() {
 
 table=/proc/net/paxos_table
 
-update_table() { echo "$1 $2 100 16" >$table && soon grep -w pending=0 $table; } # writer count
+update_table() { echo "$1 $2 100 ${3:-16}" >$table && soon grep -w pending=0 $table; } # writer count [bytes]
 table_contents() { echo sync 60000 >$table && grep -oE '\<(faults|w[0-9]+|sum)=\w+' $table; }
+
+# 0.4.0 takes no request for a checkpoint.
+checkpoint() { # slot
+	if [ "$release" = 0.4.0 ]; then
+		for _ in {1..40}; do trimmed_past "$1" || update_table 1 10 32000 || return; done
+	else
+		paxosctl trim kv "$1"
+	fi
+}
 
 write_machine() {
 	local slot
 	new_group --kernel machine && insmod /paxos_table.ko && paxosctl -t 60 wait kv restored &&
-		update_table 1 50 && slot=$(barrier) && paxosctl trim kv "$slot" && soon trimmed_past "$slot" &&
+		update_table 1 50 && slot=$(barrier) && checkpoint "$slot" && soon trimmed_past "$slot" &&
 		update_table 1 30 && table_contents >expected && grep -x faults=0 expected && store_group
 }
 
