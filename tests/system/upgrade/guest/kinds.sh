@@ -397,25 +397,25 @@ clean_host() {
 	stop 1 2>/dev/null
 	stop 2 2>/dev/null
 	[ ! -e /sys/module/brd ] || soon rmmod brd || return
-	rm -rf /etc/paxos /var/lib/paxos /run/paxos /tmp/{directory,backup,output,database.socket} &&
-		mkdir -p /etc/paxos /var/lib/paxos && modprobe brd rd_nr=2 rd_size=17408
+	rm -rf /etc/paxos /var/lib/paxos /run/paxos /tmp/{sample,directory,backup,output,database.socket} &&
+		mkdir -p /etc/paxos /var/lib/paxos /tmp/sample && modprobe brd rd_nr=2 rd_size=17408
 }
 
-run_kind() { # write|opens, kind, directory
-	cd "$3" && clean_host && "$1_${2//-/_}" && return
+run_kind() { # write|opens, kind
+	cd /tmp/sample && "$1_${2//-/_}" && return
 	[ ! -e /tmp/output ] || tail -n 8 /tmp/output
 	return 1
 }
 
 write_sample() { # release kind
 	release=$1
-	cd / && rm -rf /tmp/sample && mkdir /tmp/sample && set_up || return
-	run_kind write "$2" /tmp/sample >/tmp/log 2>&1 || { tail -n 25 /tmp/log; return 1; }
+	cd / && set_up && clean_host >/dev/null || return
+	run_kind write "$2" >/tmp/log 2>&1 || { tail -n 25 /tmp/log; return 1; }
 	no_warning && tar -c . | gzip -1 >/tmp/sample.tar.gz
 }
 
 open_sample() { # name
-	mkdir "/samples/$1" && tar -xf "/samples/$1.tar" -C "/samples/$1" && run_kind opens "${1#*/}" "/samples/$1"
+	clean_host && tar -xf "/samples/$1.tar" -C /tmp/sample && run_kind opens "${1#*/}"
 }
 
 open_samples() { # name...
