@@ -187,8 +187,6 @@ struct paxos_user {
 	const char *name;
 	bool storage;
 	bool exclusive;
-	/* private: */
-	struct list_head node;		/* unused; the symbol versions depend on it */
 };
 
 struct paxos_group *paxos_group_get(struct net *net, const char *name);

@@ -4,8 +4,7 @@
  * for programs and a text for people.  paxos_replica_view() calls this file last, and it only
  * reads the replica.
  *
- * paxosctl 0.1.0 matches three phrases, which must not change: "no quorum: ",
- * " know other members since " and "another disk has its id".
+ * paxosctl matches the phrase "no quorum: ", which must not change.
  */
 #include "state/state.h"
 
@@ -145,7 +144,7 @@ static u16 explain_bootstrap(const struct paxos_replica *r, struct paxos_view *v
 			continue;
 		if (r->crosscheck.dissenters & paxos_bit(i))
 			return explain_mismatch(v, r->member[i].node);
-		if (r->peer[i].refused && r->peer[i].refused_why == PAXOS_REFUSED_UNKNOWN)
+		if (paxos_refused_for(r, i, PAXOS_REFUSED_UNKNOWN))
 			return explain_join_required(v, r->member[i].node);
 		if (r->peer[i].confirms_disks)
 			continue;

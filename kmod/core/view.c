@@ -66,10 +66,10 @@ static const struct paxos_slot *oldest_undecided(const struct paxos_replica *r)
 	return slot && slot->proposed ? slot : NULL;
 }
 
-/* Add the statistics of the path to @member, if that peer sends acknowledgments. */
+/* Add the statistics of the path to @member, if it has one. */
 void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view)
 {
-	const struct paxos_path *path = paxos_reliable(paths, member);
+	const struct paxos_path *path = paxos_path_to(paths, member);
 
 	if (!path)
 		return;
@@ -107,9 +107,10 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.known = r->member[i].known,
 		.endpoint = r->member[i].endpoint,
 	};
-	if (v->version)
-		v->log_format = i == r->self ? PAXOS_LOG_FORMAT :
-					       port_min(paxos_peer_log_format(r, i), 255);
+	if (!v->up && paxos_refused_for(r, i, PAXOS_REFUSED_VERSION))
+		v->version = peer->refused_version;
+	else if (v->version)
+		v->log_format = i == r->self ? PAXOS_LOG_FORMAT : port_min(peer->log_format, 255);
 	if (v->up)
 		v->reason_code = i == r->self ? paxos_health_impairment(r) :
 						peer->summary.impairment;

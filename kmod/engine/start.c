@@ -52,7 +52,6 @@ static void init_settings(struct paxos_group *group, struct paxos_settings *sett
 	*settings = (struct paxos_settings) {
 		.mode = group->mode,
 		.learn = group->learn,
-		.reports = true,
 		.nonce = group->nonce,
 		.seed = get_random_u64(),
 		.heartbeat_ms = group->heartbeat_ms,

@@ -27,7 +27,7 @@ static const struct word {
 	{ "forward", &budget.forward, 0, 1 },
 	{ "ordered", &budget.ordered, 0, 1 },
 	{ "broadcast", &budget.broadcast, 0, 1 },
-	{ "old", &budget.old, 0, 1 },
+	{ "indirect", &budget.indirect, 0, 1 },
 	{ "relay", &budget.relay, 0, 1 },
 	{ "basic", &budget.basic, 0, 1 },
 	{ "audit", &budget.audit, 0, 1 },

@@ -75,7 +75,7 @@ struct event {
 struct budget {
 	u32 events[BUDGETED_KINDS];
 	u32 slots, voters, states;
-	u32 lazy, forward, ordered, broadcast, basic, old, relay, audit, crosscheck;
+	u32 lazy, forward, ordered, broadcast, basic, indirect, relay, audit, crosscheck;
 };
 
 extern struct budget budget;

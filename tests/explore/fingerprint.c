@@ -149,17 +149,18 @@ static void clear_ended_ballot(struct paxos_replica *r)
 	if (!paxos_leads(r)) {
 		CLEAR(r->proposer.next_slot);
 		CLEAR(r->commit_sent);
-		CLEAR(r->votes.own);
 		CLEAR(r->heartbeat.origins_notified);
 		for (u32 i = 0; i < NODES; i++)
 			CLEAR(r->peer[i].acked);
 	}
+	if (!paxos_leads(r) || budget.indirect)
+		CLEAR(r->votes.own);
 }
 
 /* Can a follower ever be sent votes? */
 static bool followers_count(const struct paxos_replica *r)
 {
-	return paxos_broadcasts(r) || !(budget.old || budget.basic);
+	return paxos_broadcasts(r) || !(budget.indirect || budget.basic);
 }
 
 /*

@@ -20,7 +20,9 @@ void inside_connect(struct paxos_replica *r)
 		r->peer[i].heard_us = NOW_US;
 		/* A peer that follows this node neither needs a relay nor can be one. */
 		r->peer[i].leader_ballot = paxos_ballot(1, r->settings.node);
-		r->peer[i].log_format = budget.old ? PAXOS_LOG_FORMAT_DIRECT - 1 : PAXOS_LOG_FORMAT;
+		r->peer[i].log_format = PAXOS_LOG_FORMAT;
+		/* The leader does not rely on its direct vote to a follower with a slow disk. */
+		r->peer[i].summary.write_us = budget.indirect ? ~0u : 0;
 	}
 }
 
@@ -59,7 +61,7 @@ bool inside_heartbeat(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * Both peers request the whole log, as with LEARN over a reliable path.  The feeds end within
+ * Both peers request the whole log, as with LEARN.  The feeds end within
  * @flush.  A feed would skip the slots that its peer is known to have, so hide that knowledge.
  */
 void inside_feed(struct paxos_replica *r, void (*flush)(void))

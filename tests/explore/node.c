@@ -62,18 +62,36 @@ static void transmit(u16 message)
 		fault("rule 3: the node sent PREPARE before its ballot was durable");
 }
 
+static bool is_direct_vote(const struct paxos_send *send)
+{
+	struct paxos_message m;
+
+	return send->type == PAXOS_ACCEPTED &&
+	       paxos_message_decode(&m, send->type, send->body, send->length, NULL) &&
+	       m.flags & PAXOS_FLAG_DIRECT;
+}
+
 static void send_message(const struct paxos_send *send)
 {
+	struct paxos_wire_body barrier;
+	const u8 *body = send->body;
 	u8 to = send->to;
 	u16 message;
 
 	/* EVENT_FEED and EVENT_SNAPSHOT make these requests instead. */
 	if (send->type == PAXOS_LEARN || send->type == PAXOS_TABLE_WANTED)
 		return;
+	if (budget.indirect && is_direct_vote(send))
+		return;
+	/* A node that may not vote sends such a request. */
+	if (budget.indirect && send->type == PAXOS_BARRIER) {
+		body = memcpy(&barrier, body, sizeof(barrier));
+		barrier.ballot = 0;
+	}
 	/* HELLOs and timeouts decide which peer is asked, so ask both. */
 	if (send->type == PAXOS_BARRIER && budget.relay)
 		to = ((1u << NODES) - 1) & ~(1u << node->index);
-	message = intern_message(node->index, to, send->type, send->body, send->length);
+	message = intern_message(node->index, to, send->type, body, send->length);
 	if (send->lsn > node->disk.lsn)
 		disk_hold(&node->disk, send->lsn, message);
 	else

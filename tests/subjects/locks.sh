@@ -5,6 +5,7 @@
 
 lock_files="locks locks-checks locks-fencing locks-rights locks-groups locks-turns locks-escapes"
 lock_files+=" locks-holders locks-calls locks-expiry locks-address locks-fastest locks-steady locks-sweep"
+lock_files+=" locks-journal"
 
 part check quick 44 - "Hand-overs, fencing, permissions, ioctls and checkpoints." \
 	in_guest stock full 900 locks-quick --virtual-time

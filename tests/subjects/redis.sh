@@ -23,9 +23,9 @@ part release faults 250 - "Redis under load, with a journal that fills, a partit
 part release powercuts 360 - "Power cuts, and a restore after the loss of all disks." redis_power_cuts
 part release containment 400 - "Harmful requests, wrong clocks, repairs, and switches to the newest servers." \
 	redis_containment
-part release transfer 450 history "Failover, catching up, snapshot transfers, and released modules." \
+part release transfer 450 history "Failover, catching up, snapshot transfers, and an upgrade." \
 	redis_transfers
-part release servers 200 history,root "The fake log's tests on each supported server, and upgrades since 0.2.0." \
+part release servers 200 history,root "The fake log's tests on each supported server, and an upgrade." \
 	redis_servers
 part release differential 100 - "Generated commands on Redis 7.0 and the newest Redis." generated_commands
 part release suite 350 - "The upstream suite of Debian 12's Redis." tests/redis/suite --jobs 3
@@ -93,21 +93,13 @@ differential_on() { # [program]
 generated_commands() { differential_on "" && if_installable redis-newest differential_on; }
 
 redis_transfers() {
-	local conf tools module release built rules upgrades=() key=userspace/redis/build/tls.pem
-	conf=$(tests/redis/lib/server.sh conf) && tools=$(tests/lab/released 0.1.0 tools) &&
-		module=$(tests/lab/released 0.1.0 module) &&
+	local conf tools key=userspace/redis/build/tls.pem
+	conf=$(tests/redis/lib/server.sh conf) && tools=$(tests/lab/released "$(previous_release)" tools) &&
 		openssl req -x509 -newkey ed25519 -nodes -subj /CN=test -keyout $key -out $key \
 			2>/dev/null && chmod a+r $key || return
-	for release in 0.4.0 "$(previous_release)"; do
-		built=$(tests/lab/released "$release" tools) &&
-			rules=$(tests/lab/released "$release" redis-rules) || return
-		upgrades+=(--file "$built/redis/paxos.so:/upgrades/$release/$rules.so")
-	done
-	redis_selftests full 7200 \
-		"redis-failover redis-lag redis-released redis-upgrade redis-transfer" \
-		--virtual-time "${upgrades[@]}" \
+	redis_selftests full 7200 "redis-failover redis-lag redis-upgrade redis-transfer" --virtual-time \
 		--file $key:/ --file "$conf/redis.conf:/" --file userspace/redis/paxos.conf:/ \
-		--file "$tools/redis/paxos.so:/released/" --file "$module/paxos.ko:/released/"
+		--file "$tools/redis/paxos.so:/released/"
 }
 
 # The newest servers find their libraries by their own path.
@@ -142,7 +134,7 @@ redis_tests_of() { # server, program
 }
 
 redis_servers() {
-	local server early late newer release rules upgrades=() status=0
+	local server early late newer status=0
 	if early=$(redis_program redis-7.2.4) && late=$(redis_program redis-7.2.11); then
 		tests/redis/run "patches $early $late" || status=1
 	else
@@ -151,11 +143,7 @@ redis_servers() {
 	for server in redis-trixie valkey-trixie redis-newest valkey-newest; do
 		if_installable $server redis_tests_of $server || status=1
 	done
-	for release in $(releases_since 0.3.0); do
-		rules=$(tests/lab/released "$release" redis-rules) || return
-		upgrades+=("upgrade $release $rules")
-	done
 	newer=$(redis_program redis-trixie) &&
-		NEWER_SERVER=$newer tests/redis/run transfers upgrade "${upgrades[@]}" \
+		NEWER_SERVER=$newer tests/redis/run transfers upgrade \
 			"verdicts --locale" "differential "{2,3}" $(sized 2000 5000)" && return $status
 }

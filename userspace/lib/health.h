@@ -28,15 +28,6 @@ static inline bool health_serves(const struct health *health)
 	return health->scope <= SCOPE_WARNING;
 }
 
-/* A caller's record of a node's progress.  It starts as zeroes. */
-struct health_watch {
-	uint64_t delivered;
-	uint64_t since_us;	/* when the node was first seen waiting there; 0: it is not */
-};
-
-/* Estimates @status->stalled_ms if the module does not report it.  Call it for each new status. */
-void health_watch(struct health_watch *watch, struct ipc_status *status, uint64_t now);
-
 /* The node has had work without progress for too long. */
 bool health_is_stalled(const struct ipc_status *status);
 /* If the group lacks space now, that may last only until a tie-breaker's next trim. */

@@ -2,29 +2,9 @@
 /* Journal usage, computed from a status reply. */
 #include "journal.h"
 
-/* The module's measure, for a module that does not report it. */
-static unsigned int estimate_fullness(const struct ipc_status *status)
-{
-	uint64_t reserve = status->disk_size / 4, bytes = 0, slots = 0;
-
-	if (reserve > JOURNAL_RESERVE)
-		reserve = JOURNAL_RESERVE;
-	reserve += JOURNAL_MARGIN;
-	if (status->disk_size > reserve)
-		bytes = status->disk_used * 1000 / (status->disk_size - reserve);
-	if (status->delivered > status->first)
-		slots = (status->delivered - status->first) * 1000 / JOURNAL_SLOTS_MAX;
-	return bytes > slots ? bytes : slots;
-}
-
-unsigned int journal_fullness(const struct ipc_status *status)
-{
-	return status->fullness_known ? status->fullness : estimate_fullness(status);
-}
-
 unsigned int journal_filled(const struct ipc_status *status)
 {
-	return journal_fullness(status) / 10;
+	return status->fullness / 10;
 }
 
 unsigned int journal_percent(const struct ipc_status *status)

@@ -8,11 +8,8 @@
 /* The module's limits.  ../tests/test_layout.c compares them with its source. */
 #define JOURNAL_RESERVE (4u << 20)	/* bytes */
 #define JOURNAL_MARGIN (3u << 20)
-#define JOURNAL_SLOTS_MAX (4u << 20)
 
-/* Thousandths of what new values may take, in bytes or in slots; it may be over 1000. */
-unsigned int journal_fullness(const struct ipc_status *status);
-/* The same in percent; it may be over 100. */
+/* The fullness in percent; it may be over 100. */
 unsigned int journal_filled(const struct ipc_status *status);
 /* The same for display; 0..100. */
 unsigned int journal_percent(const struct ipc_status *status);

@@ -20,8 +20,8 @@
 #include "../../kmod/core/restore.h"
 #include "../lib/journal.h"
 
-_Static_assert(JOURNAL_RESERVE == PAXOS_RING_RESERVE && JOURNAL_MARGIN == PAXOS_RING_MARGIN &&
-	       JOURNAL_SLOTS_MAX == PAXOS_LOG_SLOTS_MAX, "libpaxos has the module's limits");
+_Static_assert(JOURNAL_RESERVE == PAXOS_RING_RESERVE && JOURNAL_MARGIN == PAXOS_RING_MARGIN,
+	       "libpaxos has the module's limits");
 
 #define DEVICE_SIZE (20ull * 1024 * 1024 + 4096 + 1536)	/* no whole number of blocks */
 #define RING_SIZE (17ull * 1024 * 1024 + 4096)		/* no whole number of writes */

@@ -49,7 +49,7 @@ struct paxos_join_request {
 	__le64 session;			/* RESERVE, ADD: both from the sponsor's latest answer */
 	__le64 ticket;
 	__u8 op;			/* enum paxos_join_op */
-	__u8 profiles;			/* not 0: answer with PAXOS_JOIN_PROFILES; 0.4.0 does not */
+	__u8 profiles;			/* not 0: answer with PAXOS_JOIN_PROFILES */
 	__u8 reserved[6];
 	struct paxos_config_node node;	/* the new host's id and disk, if any; ADD: its address */
 	char name[32];			/* with @profiles: the new host's name for the group */

@@ -137,7 +137,7 @@ static bool earlier_rounds_in_transit(const struct paxos_replica *r)
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++) {
-		path = paxos_reliable(&r->paths, i);
+		path = paxos_path_to(&r->paths, i);
 		if (!path || !paxos_linked(r, i) ||
 		    (!path->congestion.in_flight && !paxos_paths_receiving(&r->paths, i)))
 			clear |= paxos_bit(i);

@@ -4,8 +4,8 @@
  *
  * It does so when its requests or slots are overdue, whatever the reason, and while the survey
  * shows that the way through the relay is much faster.  The relay does the same as for a node whose
- * link is cut (row 19), so it may run an older module.  The follower keeps voting on the ACCEPTs
- * that reach it.  Safety depends on none of this.
+ * link is cut (row 19).  The follower keeps voting on the ACCEPTs that reach it.  Safety depends on
+ * none of this.
  *
  * A node whose link is cut has a relay anyway, and tries the next one when it is overdue.
  *

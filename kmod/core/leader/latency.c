@@ -92,7 +92,7 @@ static bool values_are_moving(const struct paxos_replica *r)
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++) {
-		path = r->voters & paxos_bit(i) ? paxos_reliable(&r->paths, i) : NULL;
+		path = r->voters & paxos_bit(i) ? paxos_path_to(&r->paths, i) : NULL;
 		if (path && r->drained_us < path->bulk.acked_us + paxos_election_us(r))
 			return true;
 	}

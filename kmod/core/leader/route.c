@@ -28,7 +28,7 @@ void paxos_route_tick(struct paxos_replica *r)
 	if (d->ballot != r->leader_ballot)
 		*d = (struct paxos_distance) { .ballot = r->leader_ballot };
 	leader = paxos_leader(r);
-	path = leader < 0 ? NULL : paxos_reliable(&r->paths, leader);
+	path = leader < 0 ? NULL : paxos_path_to(&r->paths, leader);
 	if (!path)
 		return;
 	if (r->now_us - d->since_us >= paxos_election_us(r)) {
@@ -76,7 +76,7 @@ bool paxos_route_suits(const struct paxos_replica *r, unsigned int via, bool any
 /* Is this node at a remote site with member @via?  Every other route then shares its long link. */
 static bool shares_site(const struct paxos_replica *r, unsigned int via)
 {
-	const struct paxos_path *path = paxos_reliable(&r->paths, via);
+	const struct paxos_path *path = paxos_path_to(&r->paths, via);
 
 	return path && path->control.rtt.min_us &&
 	       paxos_much_less(path->control.rtt.min_us, r->distance.rtt_us) &&

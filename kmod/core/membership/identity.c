@@ -188,7 +188,7 @@ static void mark_displaced(struct paxos_replica *r, u16 by)
 
 /*
  * Record the displacement as a PEER record for the non-member @node.  Before the bootstrap, no
- * other PEER record can name a non-member.  Version 0.1.0 ignores the record.
+ * other PEER record can name a non-member.
  */
 static void record_rival(struct paxos_effects *fx, u16 node)
 {

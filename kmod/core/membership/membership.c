@@ -397,8 +397,8 @@ static bool verify_voters(struct paxos_replica *r, u32 voters, struct paxos_effe
 		}
 		if (paxos_health_would_work(r, voters, durable_members(r, c->probe_slot)))
 			return r->now_us - c->since_us >= report_delay_us(r, voters);
-		/* An older module records the commit index late, and each voter writes twice. */
-		patience_us += PAXOS_COMMIT_LAZY_US + 2 * paxos_hung_us(r);
+		/* Each voter writes twice. */
+		patience_us += 2 * paxos_hung_us(r);
 	}
 	if (r->now_us - c->since_us >= patience_us)
 		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_MAJORITY, fx);
@@ -541,9 +541,10 @@ static void step_contact(struct paxos_replica *r, struct paxos_effects *fx)
 	if (at >= 0 && r->member[at].known && paxos_is_durable(r, r->peer[at].disk_lsn) &&
 	    paxos_in_contact(r, at)) {
 		enter_phase(r, PHASE_READY);
-	} else if (at >= 0 && r->peer[at].refused &&
-		   r->peer[at].refused_why == PAXOS_REFUSED_UNKNOWN) {
+	} else if (at >= 0 && paxos_refused_for(r, at, PAXOS_REFUSED_UNKNOWN)) {
 		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_JOINING, fx);
+	} else if (at >= 0 && paxos_refused_for(r, at, PAXOS_REFUSED_VERSION)) {
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OLDER, fx);
 	} else if (phase_timed_out(r, 3)) {
 		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_ANSWER, fx);
 	}
@@ -560,7 +561,7 @@ static void step_ready(struct paxos_replica *r, struct paxos_effects *fx)
 	 * The new node must support the log's format, including one that is accepted but not yet
 	 * chosen (upgrade.c).
 	 */
-	if (at >= 0 && paxos_peer_log_format(r, at) < paxos_replica_log_format(r))
+	if (at >= 0 && r->peer[at].log_format < paxos_replica_log_format(r))
 		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OLDER, fx);
 	else if (r->complete == r->table.newest.slot)
 		propose_config(r, fx);

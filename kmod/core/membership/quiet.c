@@ -9,7 +9,7 @@
  *
  * A node that withdraws its offer resumes its HELLOs, and so does the peer when it gets one.  What
  * a node knows about a quiet peer is therefore as current as with periodic HELLOs.  Until the peer
- * has answered, an offer is repeated like any HELLO.  An older module makes and sees no offers.
+ * has answered, an offer is repeated like any HELLO.
  *
  * This file owns struct paxos_quiet and the peers' @quiet and @vouched_us.  It runs in the steps
  * for a HELLO and a tick.

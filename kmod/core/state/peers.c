@@ -66,12 +66,6 @@ void paxos_peer_on_commit_report(struct paxos_replica *r, u8 from, u64 commit)
 	r->peer[from].commit = port_max(r->peer[from].commit, commit);
 }
 
-/* The newest log format that @member supports.  A module with only format 1 reports 0. */
-u16 paxos_peer_log_format(const struct paxos_replica *r, unsigned int member)
-{
-	return r->peer[member].log_format ?: 1;
-}
-
 /* @from reports that it has trimmed the slots through @point. */
 void paxos_peer_on_trim_report(struct paxos_replica *r, u8 from, u64 point)
 {

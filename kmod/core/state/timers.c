@@ -3,8 +3,7 @@
  * Retry intervals and the election timer.
  *
  * The transport retransmits lost datagrams.  One retry rule covers the remaining failures of
- * ACCEPT, FORWARD, BARRIER and LEARN: a peer that restarted, had no space or was cut off, and a
- * peer of version 0.1.0, whose path has no retransmission.
+ * ACCEPT, FORWARD, BARRIER and LEARN: a peer that restarted, had no space or was cut off.
  *
  * Any step or flush may call these functions.  Only paxos_election_reset_timer() changes state.
  */
@@ -13,14 +12,11 @@
 /* How long to wait for @member, or for this node if that is -1, after @retries repetitions. */
 u64 paxos_retry_us(const struct paxos_replica *r, int member, u8 retries)
 {
-	const struct paxos_path *path = member < 0 ? NULL : paxos_reliable(&r->paths, member);
+	const struct paxos_path *path = member < 0 ? NULL : paxos_path_to(&r->paths, member);
 	u64 us = 2 * paxos_heartbeat_us(r);
 
 	if (path)
 		us += port_min(paxos_rtt_timeout_us(&path->control.rtt), paxos_election_us(r));
-	else if (member >= 0)
-		us = paxos_heartbeat_us(r) / 2 +
-		     port_min(2ull * r->peer[member].rtt_us, paxos_election_us(r));
 	return port_min(us << retries, port_max(us, paxos_election_us(r)));
 }
 
@@ -34,8 +30,6 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 	 * All members share @at->sent_us.  Repeating to a member that is down would therefore delay
 	 * the retries to the others.
 	 */
-	if (!paxos_reliable(&r->paths, member))
-		return paxos_in_contact(r, member);
 	if (!(paxos_feed_live(r) & paxos_bit(member)) ||
 	    paxos_paths_pending(&r->paths, member, at->sent_us))
 		return false;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A server for released.py that uses only the interface of version 0.2.0.
+"""A server for released.py.
 
 It answers each line of its input, and its snapshots are so large that the library keeps a tail.
 """

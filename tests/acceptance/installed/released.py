@@ -22,7 +22,7 @@ def pass_released_tests(environment):
     done = subprocess.run([sys.executable, "-S", "-c", script], env=environment, text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     run("sh", "-c", "umount /sys/fs/cgroup; rmmod paxos_lock; rm -f /tmp/socket")
-    assert not done.returncode and done.stdout.endswith("\n1..19\n"), done.stdout
+    assert not done.returncode and "\nok 19 " in done.stdout, done.stdout
 
 
 @case

@@ -153,9 +153,9 @@ static void who_lags_asks_for_what_it_missed(struct kunit *test)
 	learn = lab_take(lab, C, A, PAXOS_LEARN);
 	KUNIT_ASSERT_NOT_NULL(test, learn);
 	KUNIT_EXPECT_EQ(test, learn->message.slot, 1ull);
-	KUNIT_EXPECT_EQ(test, learn->message.number, 3ull);
+	KUNIT_EXPECT_EQ(test, learn->message.number, PAXOS_LEARN_ALL);
 	say_learnt(lab, A, C, ballot_of(1, A), 1, "x");
-	lab_tick(lab, C, 100);
+	lab_tick(lab, C, 250);
 	learn = lab_take(lab, C, A, PAXOS_LEARN);
 	KUNIT_ASSERT_NOT_NULL(test, learn);
 	KUNIT_EXPECT_EQ(test, learn->message.slot, 2ull);

@@ -394,11 +394,8 @@ static void deliver_clients(struct lab *lab, u64 client, u32 count)
 /* A leads a log in format 1 whose client table is full.  C's FORWARD for client 7 is delayed. */
 static struct lab *forward_in_format_1(struct kunit *test, struct letter *forward)
 {
-	struct lab *lab = lab_start(test, 3, 7);
+	struct lab *lab = lab_start_format_1(test);
 
-	lab_elect(lab, A);
-	lab_live(lab, 500);
-	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->log_format, 1);
 	deliver_clients(lab, 1000, PAXOS_CLIENTS_MAX);
 	propose_client(lab, C, 7, 1, 1);
 	*forward = *lab_take(lab, C, A, PAXOS_FORWARD);
@@ -427,7 +424,7 @@ static void finalizing_keeps_a_forwarded_proposal(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, log_find(lab, C, "v"), 1);
 }
 
-/* The retry must have a new epoch, because the leader may be an older module. */
+/* The retry must have a new epoch, because the leader may have lost its filter. */
 static void finalizing_keeps_a_lost_proposal(struct kunit *test)
 {
 	struct letter forward;

@@ -452,7 +452,7 @@ static void a_refusal_of_another_ballot_is_ignored(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_LEADER);
 }
 
-/* Phase 2 again, to who has not voted; datagrams get lost. */
+/* Phase 2 is repeated to the idle voters that have not voted. */
 static void an_accept_without_votes_is_sent_again(struct kunit *test)
 {
 	struct lab *lab = proposer(test, 5);
@@ -463,26 +463,14 @@ static void an_accept_without_votes_is_sent_again(struct kunit *test)
 	for (to = B; to <= E; to++)
 		lab_drop(lab, A, to, 0);
 	say_accepted(lab, B, A, ballot, 1, 1);
-	lab_tick(lab, A, 60);
+	lab_tick(lab, A, 110);
+	for (to = B; to <= E; to++)
+		say_heartbeat_acks(lab, to, A, 0);
+	lab_tick(lab, A, 110);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_ACCEPT), 0);
 	for (to = C; to <= E; to++)
 		KUNIT_EXPECT_TRUE(test, letter_has(lab_take(lab, A, to, PAXOS_ACCEPT), 1, ballot,
 						   ""));
-}
-
-/* Who is only slow gets slower by more of the same: less and less often. */
-static void what_is_sent_again_comes_less_and_less_often(struct kunit *test)
-{
-	struct lab *lab = proposer(test, 3);
-	u32 ms;
-
-	lab_elect(lab, A);
-	lab_write(lab, A);
-	lab_drop(lab, A, B, 0);
-	/* At 50, 150, 350 and 750 ms. */
-	for (ms = 0; ms < 800; ms += 25)
-		lab_tick(lab, A, 25);
-	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_ACCEPT), 4);
 }
 
 /* One write in four takes 400 ms, the others 5: who is only slow must not be asked twice. */
@@ -492,7 +480,6 @@ static void now_and_then_a_write_is_slow(struct kunit *test)
 	u64 ballot = lab_elect(lab, A);
 	u32 i, ms, takes, again = 0;
 
-	lab_reliable(lab, A, B);
 	lab_write(lab, A);
 	say_accepted(lab, B, A, ballot, 1, 1);
 	for (i = 0; i < 40; i++) {
@@ -586,7 +573,6 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_refusal_ends_the_ballot),
 	KUNIT_CASE(a_refusal_of_another_ballot_is_ignored),
 	KUNIT_CASE(an_accept_without_votes_is_sent_again),
-	KUNIT_CASE(what_is_sent_again_comes_less_and_less_often),
 	KUNIT_CASE(now_and_then_a_write_is_slow),
 	KUNIT_CASE(what_was_learnt_beyond_a_hole_is_proposed_as_it_is),
 	KUNIT_CASE(no_more_than_a_window_is_open),

@@ -6,7 +6,7 @@ static void the_wait_doubles_up_to_the_election_timeout(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
 	struct paxos_replica *r = lab->node[A].replica;
-	struct paxos_rtt *rtt = &lab_reliable(lab, A, B)->path[B]->control.rtt;
+	struct paxos_rtt *rtt = &lab->node[A].replica->paths.path[B]->control.rtt;
 	u64 first_us;
 
 	paxos_rtt_sample(rtt, 10000);
@@ -14,18 +14,14 @@ static void the_wait_doubles_up_to_the_election_timeout(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_retry_us(r, B, 0), first_us);
 	KUNIT_EXPECT_EQ(test, paxos_retry_us(r, B, 2), 4 * first_us);
 	KUNIT_EXPECT_EQ(test, paxos_retry_us(r, B, PAXOS_DOUBLINGS_MAX), paxos_election_us(r));
-	/* Nothing else repairs a loss on the way to version 0.1.0, so that wait is shorter. */
-	r->peer[C].rtt_us = 10000;
-	KUNIT_EXPECT_EQ(test, paxos_retry_us(r, C, 0), paxos_heartbeat_us(r) / 2 + 20000);
 }
 
-/* A leads, and its no-op has no vote from B, whose path is reliable.  C is down. */
+/* A leads, and its no-op has no vote from B.  C is down. */
 static struct lab *leader(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
 	u32 ms;
 
-	lab_reliable(lab, A, B);
 	for (ms = 0; ms < 1200; ms += 50)
 		lab_tick(lab, A, 50);
 	lab->cut[C] = ~0u;
@@ -72,12 +68,11 @@ static void an_accept_is_not_repeated_while_it_is_on_the_path(struct kunit *test
 	KUNIT_EXPECT_GT(test, accepts_within(lab, 2000, 0), 0);
 }
 
-/* C follows A over a reliable path. */
+/* C follows A. */
 static struct lab *follower(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(C));
 
-	lab_reliable(lab, C, A);
 	say_heartbeat(lab, A, C, ballot_of(1, A), 0);
 	return lab;
 }
@@ -142,7 +137,6 @@ static void a_learn_without_effect_goes_to_another_peer(struct kunit *test)
 	struct paxos_message hello = { .commit = 5 };
 	struct lab *lab = follower(test);
 
-	lab_reliable(lab, C, B);
 	hello.number = lab->node[B].session % 1000;
 	lab_claims(lab, B, C, lab->node[B].session, &hello, A, NULL);
 	KUNIT_EXPECT_EQ(test, requests_within(lab, 200, 5, PAXOS_LEARN), 1);
@@ -164,7 +158,7 @@ static void a_learn_is_not_repeated_while_slots_arrive(struct kunit *test)
 	half.frag = lab->scratch;
 	paxos_paths_receive(&lab->node[C].replica->paths, A, &half, lab->now_us);
 	KUNIT_EXPECT_EQ(test, requests_within(lab, 800, 5, PAXOS_LEARN), 0);
-	lab_reliable(lab, C, A);
+	paxos_paths_connect(&lab->node[C].replica->paths, A);
 	KUNIT_EXPECT_EQ(test, requests_within(lab, 10, 5, PAXOS_LEARN), 1);
 }
 
@@ -172,7 +166,6 @@ static void a_promise_is_not_repeated_while_it_is_on_the_path(struct kunit *test
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(C));
 
-	lab_reliable(lab, C, A);
 	say_prepare(lab, A, C, ballot_of(1, A), 1);
 	lab_write(lab, C);
 	KUNIT_EXPECT_EQ(test, lab_drop(lab, C, A, PAXOS_PROMISE), 1);
@@ -203,7 +196,6 @@ static void no_election_interrupts_a_promise_that_is_moving(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(C));
 
-	lab_reliable(lab, C, A);
 	say_prepare(lab, A, C, ballot_of(1, A), 1);
 	lab_write(lab, C);
 	lab_backlog(lab, C, A, 100);
@@ -218,7 +210,6 @@ static void a_promise_that_is_trimmed_while_it_waits_is_not_sent(struct kunit *t
 	say_accept(lab, A, C, ballot_of(1, A), 1, "x", 1);
 	lab_tick(lab, C, 600);
 	lab_write(lab, C);
-	lab_reliable(lab, C, B);
 	lab_backlog(lab, C, B, PAXOS_BACKLOG_BYTES);
 	say_prepare(lab, B, C, ballot_of(2, B), 1);
 	lab_write(lab, C);

@@ -9,8 +9,6 @@ static struct lab *leader(struct kunit *test)
 	struct paxos_replica *r = lab->node[A].replica;
 
 	lab_elect(lab, A);
-	lab_reliable(lab, A, B);
-	lab_reliable(lab, A, C);
 	lab->now_us += 1000;
 	lab_propose(lab, A, "first", 1);
 	lab_write(lab, A);

@@ -167,7 +167,7 @@ static void a_majority_that_is_away_is_waited_for(struct kunit *test)
 /* ... and whoever does as it says takes the last copy in reach away. */
 static void the_last_copy_does_not_go(struct kunit *test)
 {
-	script_run(test, VOTES_LOST "live 120\n"
+	script_run(test, VOTES_LOST "live 260\n"
 		   "installed A 3; live 3000; log B 3 x");
 }
 

@@ -289,25 +289,6 @@ static void only_the_leaders_commit_index_applies(struct kunit *test)
 	expect_answer(lab, 1, 2);
 }
 
-static void an_older_peer_gets_the_old_messages(struct kunit *test)
-{
-	struct lab *lab = group(test, 3);
-
-	peer_of(lab, A, B)->log_format = PAXOS_LOG_FORMAT_DIRECT - 1;
-	peer_of(lab, B, A)->log_format = PAXOS_LOG_FORMAT_DIRECT - 1;
-	forward(lab);
-	lab_write(lab, A);
-	lab_write(lab, B);
-	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_ACCEPTED), 0);
-	give(lab, B, A, PAXOS_ACCEPTED);
-	give(lab, A, B, PAXOS_HEARTBEAT);
-	expect_answer(lab, 1, 2);
-	request_barrier(lab);
-	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_BARRIER_ANSWER), 0);
-	lab_settle(lab);
-	KUNIT_EXPECT_EQ(test, lab->node[B].answers, 2);
-}
-
 static void the_request_confirms_a_barrier(struct kunit *test)
 {
 	struct lab *lab = group(test, 3);
@@ -489,7 +470,6 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_vote_counts_by_the_voters_of_its_slot),
 	KUNIT_CASE(a_removed_node_counts_no_votes),
 	KUNIT_CASE(only_the_leaders_commit_index_applies),
-	KUNIT_CASE(an_older_peer_gets_the_old_messages),
 	KUNIT_CASE(the_request_confirms_a_barrier),
 	KUNIT_CASE(a_higher_promise_confirms_nothing),
 	KUNIT_CASE(a_node_that_may_not_vote_confirms_nothing),

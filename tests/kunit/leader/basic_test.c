@@ -2,6 +2,7 @@
 /*
  * Mode basic: rounds, duels and gaps (row 20), and the worked examples of the texts
  * that this project was founded on (rows 24 to 28; row 25 is in proposer_test.c).
+ * Slot 1 is a no-op that sets the log format.
  */
 #include "../fixture.h"
 
@@ -41,8 +42,8 @@ static void a_lone_proposer_decides_without_delay(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->now_us, now_us);
 	for (node = A; node <= C; node++) {
 		/* The others know, and nobody leads. */
-		KUNIT_EXPECT_STREQ(test, log_text(lab, node, 1), "x");
-		KUNIT_EXPECT_STREQ(test, log_text(lab, node, 2), "y");
+		KUNIT_EXPECT_STREQ(test, log_text(lab, node, 2), "x");
+		KUNIT_EXPECT_STREQ(test, log_text(lab, node, 3), "y");
 		KUNIT_EXPECT_EQ(test, lab->node[node].replica->role, PAXOS_ROLE_FOLLOWER);
 		KUNIT_EXPECT_EQ(test, lab->node[node].replica->leader_ballot, 0ull);
 		KUNIT_EXPECT_EQ(test, lab->node[node].replica->basic.backoff_us, 0ull);
@@ -236,10 +237,10 @@ static void a_gap_is_filled_by_whoever_sees_it(struct kunit *test)
 	lab_deliver(lab, A, B, PAXOS_ACCEPT);
 	lab_write(lab, B);
 	lab_power_cut(lab, A);
-	KUNIT_EXPECT_STREQ(test, accepted_text(lab, B, 1), "x");
+	KUNIT_EXPECT_STREQ(test, accepted_text(lab, B, 2), "x");
 	live(lab, 800, 0);
-	KUNIT_EXPECT_STREQ(test, log_text(lab, B, 1), "x");
-	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 1), "x");
+	KUNIT_EXPECT_STREQ(test, log_text(lab, B, 2), "x");
+	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 2), "x");
 }
 
 /* Row 24: acceptor 1 accepted (2,orange), 2 and 3 promised 2, proposer B died. */
@@ -280,7 +281,7 @@ static void row_26_three_at_once(struct kunit *test)
 	lab_write(lab, C);
 	live(lab, 1000, 0);
 	all_agree(lab);
-	KUNIT_EXPECT_EQ(test, strlen(log_text(lab, A, 1)), 1);
+	KUNIT_EXPECT_EQ(test, strlen(log_text(lab, A, 2)), 1);
 	KUNIT_EXPECT_EQ(test, chosen(lab, A) + chosen(lab, B) + chosen(lab, C), 3);
 }
 
@@ -303,8 +304,8 @@ static void row_27_b_is_learnt_and_proposed(struct kunit *test)
 	lab_propose(lab, A, "a", 1);
 	/* Its number may be too small at first. */
 	live(lab, 200, 0);
-	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 1), "b");
-	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 2), "a");
+	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 2), "b");
+	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 3), "a");
 	lab->cut[B] = 0;
 	live(lab, 800, 0);
 	all_agree(lab);
@@ -411,8 +412,8 @@ static void a_round_after_failures_waits_for_clear_paths(struct kunit *test)
 	struct lab *lab = basic(test, 3, ALL(3));
 	struct paxos_replica *r = lab->node[A].replica;
 
-	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
-	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
+	lab->node[A].replica->paths.path[B]->congestion.in_flight = 1000;
+	lab->node[A].replica->paths.path[C]->congestion.in_flight = 1000;
 	fail_rounds(r);
 	lab_propose(lab, A, "x", 1);
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
@@ -467,8 +468,8 @@ static void busy_paths_do_not_prevent_a_round(struct kunit *test)
 	u32 i;
 
 	fail_rounds(r);
-	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
-	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
+	lab->node[A].replica->paths.path[B]->congestion.in_flight = 1000;
+	lab->node[A].replica->paths.path[C]->congestion.in_flight = 1000;
 	lab_propose(lab, A, "x", 1);
 	for (i = 0; i < 60 && !chosen(lab, A); i++)
 		lab_live(lab, 1000);
@@ -482,8 +483,8 @@ static void a_chosen_slot_ends_the_wait_for_clear_paths(struct kunit *test)
 	struct lab *lab = basic(test, 3, paxos_bit(A));
 	struct paxos_replica *r = lab->node[A].replica;
 
-	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
-	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
+	lab->node[A].replica->paths.path[B]->congestion.in_flight = 1000;
+	lab->node[A].replica->paths.path[C]->congestion.in_flight = 1000;
 	fail_rounds(r);
 	lab_propose(lab, A, "x", 1);
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);

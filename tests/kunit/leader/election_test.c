@@ -190,7 +190,7 @@ static void a_leader_waits_as_long_as_a_lossy_path(struct kunit *test)
 
 	lab_elect(lab, A);
 	lab_write(lab, A);
-	lab_reliable(lab, A, B)->path[member]->patience_us = 2 * paxos_election_us(r);
+	lab->node[A].replica->paths.path[member]->patience_us = 2 * paxos_election_us(r);
 	lab_tick(lab, A, 2 * r->settings.election_ms - 100);
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_LEADER);
 	lab_tick(lab, A, 100);
@@ -538,6 +538,7 @@ static void a_commit_index_rides_on_the_next_accept(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_ACCEPTED), 1);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, C, PAXOS_HEARTBEAT), 0);
 	KUNIT_EXPECT_EQ(test, paxos_replica_flush_us(r), lab->now_us + PAXOS_COMMIT_NOTICE_US);
+	r->deferred.fastest = ~0u;	/* so that no ACCEPT is deferred */
 	lab_propose(lab, A, "w", 2);
 	KUNIT_EXPECT_EQ(test, paxos_replica_flush_us(r), ~0ull);
 	lab_write(lab, A);

@@ -301,6 +301,7 @@ static void a_joiner_accepts_nothing_from_another_log(struct kunit *test)
 	while (lab->node[D].replica->commit < slot + 2) {
 		lab_propose(lab, D, "foreign", 0);
 		lab_write(lab, D);
+		lab_tick(lab, D, 10);
 		KUNIT_ASSERT_TRUE(test, lab_deliver(lab, D, E, PAXOS_ACCEPT));
 	}
 	KUNIT_EXPECT_EQ(test, lab_view(lab, E)->delivered, slot);

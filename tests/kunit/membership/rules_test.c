@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Versions of the log's rules: when they rise, and who stays out. */
+#include "../../../include/paxos/version.h"
 #include "../fixture.h"
 
 /* ---- who raises them, and when ---- */
@@ -52,18 +53,19 @@ static void a_ballot_begins_with_the_newest_rules(struct kunit *test)
 			PAXOS_ENTRY_NOOP);
 }
 
-/* A puppet says nothing of rules, as modules of version 1 do. */
 static void an_older_member_keeps_the_old_rules(struct kunit *test)
 {
-	struct lab *lab = lab_start(test, 3, 3);
+	struct lab *lab = test->priv;
 
+	lab->log_format = PAXOS_LOG_FORMAT - 1;
+	lab_start(test, 3, 3);
 	lab_live(lab, 500);
 	lab_elect(lab, A);
 	lab_live(lab, 500);
 	lab_propose(lab, A, "a", 1);
 	lab_live(lab, 500);
 	KUNIT_EXPECT_NE(test, log_find(lab, A, "a"), 0);
-	expect_rules(lab, 1);
+	expect_rules(lab, PAXOS_LOG_FORMAT - 1);
 }
 
 /* ---- what an older module cannot read ---- */
@@ -129,20 +131,6 @@ static void who_cannot_read_the_log_is_not_added(struct kunit *test)
 
 /* ---- finalizing ---- */
 
-/* A log that began in format 1, whose members all run this module now. */
-static struct lab *upgraded(struct kunit *test)
-{
-	struct lab *lab = lab_start(test, 3, 7);
-
-	lab->cut[C] = ~0u;
-	lab_propose(lab, A, "a", 1);
-	lab_live(lab, 3000);
-	lab->cut[C] = 0;
-	lab_live(lab, 1000);
-	expect_rules(lab, 1);
-	return lab;
-}
-
 static const struct paxos_answer *finalize(struct lab *lab, u8 node)
 {
 	lab->node[node].answers = 0;
@@ -153,7 +141,7 @@ static const struct paxos_answer *finalize(struct lab *lab, u8 node)
 
 static void an_existing_log_waits_for_finalization(struct kunit *test)
 {
-	struct lab *lab = upgraded(test);
+	struct lab *lab = lab_start_format_1(test);
 	u8 follower;
 
 	change_leaders(lab);
@@ -172,13 +160,13 @@ static void finalization_works_without_a_leader(struct kunit *test)
 	struct lab *lab = test->priv;
 
 	lab->mode = PAXOS_MODE_BASIC;
-	KUNIT_EXPECT_EQ(test, finalize(upgraded(test), B)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, finalize(lab_start_format_1(test), B)->outcome, PAXOS_OUTCOME_CHOSEN);
 	expect_rules(lab, PAXOS_LOG_FORMAT);
 }
 
 static void finalization_notices_a_member_that_just_stopped(struct kunit *test)
 {
-	struct lab *lab = upgraded(test);
+	struct lab *lab = lab_start_format_1(test);
 
 	lab_power_cut(lab, C);
 	KUNIT_EXPECT_EQ(test, finalize(lab, A)->why, PAXOS_WHY_NO_ANSWER);
@@ -194,12 +182,42 @@ static void finalization_names_an_older_member(struct kunit *test)
 
 	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_FINALIZE, .cookie = 9 });
 	lab_tick(lab, A, 10);
+	lab->log_format = PAXOS_LOG_FORMAT - 1;
 	lab_meet(lab);
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 9)->why, PAXOS_WHY_OLDER);
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 9)->slot, B + 1ull);
 }
 
+static void finalization_names_a_refused_member(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 2, paxos_bit(A));
+
+	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_FINALIZE, .cookie = 9 });
+	lab_tick(lab, A, 750);
+	lab->version = PAXOS_VERSION_MIN_CODE - 1;
+	lab_meet(lab);
+	lab_tick(lab, A, 750);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 9)->why, PAXOS_WHY_OLDER);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->peer[B].version, lab->version);
+}
+
+static void a_refused_module_is_not_added(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	u8 joiner = lab_join(lab);
+
+	lab_power_cut(lab, joiner);
+	lab_member(lab, A, PAXOS_MEMBER_ADD, joiner, A, false, 7);
+	lab->version = PAXOS_VERSION_MIN_CODE - 1;
+	lab_hello(lab, joiner, A, lab->node[joiner].disk, lab->node[joiner].session,
+		  lab->node[A].session, 0);
+	lab_live(lab, 100);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 7)->why, PAXOS_WHY_OLDER);
+}
+
 static struct kunit_case cases[] = {
+	KUNIT_CASE(finalization_names_a_refused_member),
+	KUNIT_CASE(a_refused_module_is_not_added),
 	KUNIT_CASE(a_ballot_begins_with_the_newest_rules),
 	KUNIT_CASE(an_older_member_keeps_the_old_rules),
 	KUNIT_CASE(the_disk_is_marked_before_the_rules_rise),

@@ -113,7 +113,7 @@ static void a_promise_of_a_far_commit_index_costs_nothing(struct kunit *test)
 
 /*
  * A datagram was lost.  At a hundred thousand slots a second there is no time to wait: more
- * than a few hundred ahead, nothing is accepted any more.  What came is not asked for.
+ * than a few hundred ahead, nothing is accepted any more.
  */
 static void a_gap_is_filled_before_the_log_runs_away(struct kunit *test)
 {
@@ -123,12 +123,10 @@ static void a_gap_is_filled_before_the_log_runs_away(struct kunit *test)
 	say_accept(lab, A, C, ballot_of(1, A), 1, "a", 0);
 	say_accept(lab, A, C, ballot_of(1, A), 4, "d", 1);
 	say_accept(lab, A, C, ballot_of(1, A), 5, "e", 4);
-	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_LEARN), 0);
-	lab_tick(lab, C, 10);
 	letter = lab_take(lab, C, A, PAXOS_LEARN);
 	KUNIT_ASSERT_TRUE(test, letter);
 	KUNIT_EXPECT_EQ(test, letter->message.slot, 2ull);
-	KUNIT_EXPECT_EQ(test, letter->message.number, 2ull);
+	KUNIT_EXPECT_EQ(test, letter->message.number, PAXOS_LEARN_ALL);
 	say_learnt(lab, A, C, ballot_of(1, A), 2, "b");
 	say_learnt(lab, A, C, ballot_of(1, A), 3, "c");
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 4), "d");

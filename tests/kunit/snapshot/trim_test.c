@@ -379,7 +379,7 @@ static void a_peer_that_trimmed_is_not_asked_again(struct kunit *test)
 	trimmed(lab, A, 0, 20);
 	trimmed(lab, B, 10, 20);
 	for (i = 0; i < 4; i++) {
-		lab_tick(lab, C, 100);
+		lab_tick(lab, C, 210);
 		letter = lab_take(lab, C, A, PAXOS_LEARN);
 		KUNIT_ASSERT_NOT_NULL(test, letter);
 		KUNIT_EXPECT_EQ(test, letter->message.slot, 3ull);
@@ -546,7 +546,7 @@ static void a_snapshot_begins_with_the_table(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, memcmp(lab->node[A].table_bytes, lab->node[C].table_bytes, 4096), 0);
 	/* And the log goes on behind it. */
 	meet_again(lab, 40);
-	lab_tick(lab, C, 100);
+	lab_tick(lab, C, 210);
 	pass(lab, C, A, PAXOS_LEARN);
 	pass(lab, A, C, PAXOS_LEARNT);
 	KUNIT_EXPECT_EQ(test, r->commit, 40ull);
@@ -861,7 +861,7 @@ static void a_joiner_begins_with_the_first_table(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r->table.newest.members, 3);
 	KUNIT_EXPECT_EQ(test, lab->node[C].trimmed, 0ull);
 	meet_again(lab, 40);
-	lab_tick(lab, C, 100);
+	lab_tick(lab, C, 210);
 	pass(lab, C, A, PAXOS_LEARN);
 	pass(lab, A, C, PAXOS_LEARNT);
 	KUNIT_EXPECT_EQ(test, r->delivered, 40ull);
@@ -963,10 +963,10 @@ static void who_is_ahead_hangs_and_nobody_leads(struct kunit *test)
 {
 	script_run(test, "basic; propose A x; write A; give A>B prepare; write B\n"
 		   "give B>A promise; give A>B accept; drop A; write A; write B\n"
-		   "give B>A accepted; log A 1 x; drop A; tick A 600; write A; trim A 1; write A\n"
+		   "give B>A accepted; log A 2 x; drop A; tick A 600; write A; trim A 2; write A\n"
 		   "drop A; drop B; drop C; power-cut A; boot A; hang A\n"
 		   "live 30000; propose C z; live 8000\n"
-		   "state B ok; state C ok; once B z; log C 1 x");
+		   "state B ok; state C ok; once B z; log C 2 x");
 }
 
 static struct kunit_case cases[] = {

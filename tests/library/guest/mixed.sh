@@ -60,7 +60,7 @@ check "an upgraded host opens its directory, and old hosts verify it" verified_s
 check "a second host is upgraded" verified_start 2 $new 1
 check "upgraded hosts verify an old one" old_host_restarts
 check "they limit the digests for an old host in a restart loop" old_host_loops
-check "a damaged old host that starts while they rest is refused later" damaged_old_host_stops
+check "a damaged old host that starts while they rest is refused" damaged_old_host_stops
 check "an upgraded host waits for its verification" verified_start 2 $new 1
 check "the upgraded hosts have the same state" same_state 1 2
 check "a lone old host refuses or confirms a storage in doubt, and keeps serving" lone_old_host_judges

@@ -1,9 +1,11 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# Upgrades from released Redis modules, which the guest needs as /upgrades/VERSION/RULES.so.
+# An upgrade from the previous release's Redis module, which the guest needs as /released/paxos.so.
 # Runs in virtual time.
 . ./hosts.sh
 . ./redis/redis-lib.sh
+
+rules=5
 
 # The data depends on what each host says about TTLs and TIME.
 writes_by_rules() { # version
@@ -19,21 +21,16 @@ writes_by_rules() { # version
 
 # Host 1 applies the TTL late, so its operations carry a countdown that differs from the clock.
 starts_released() {
-	local redis_module=$released
+	local redis_module=/released/paxos.so
 	fresh_group && serve_all && comes_true 20 is "$rules" about 2 rules_version && kill_server 1 &&
 		is OK rc 2 set lease 1 ex 600 && sleep 5 && serve 1 && writes_by_rules "$rules"
 }
 
 upgrades() { kill_server "$1" && serve "$1" && writes_by_rules "$rules"; } # node
 
-for released in /upgrades/*/*.so; do
-	rules=$(basename "$released" .so)
-	begin_redis "an upgrade from version $(basename "${released%/*}")"
-	ok "three old servers agree" starts_released
-	ok "a new one replays their log" eval 'upgrades 3 && redis_logged 3 "from slot 1" && ! fetched_by_channel 3'
-	[ "$rules" = 5 ] ||
-		ok "rules 5 are refused meanwhile" refuses 0 "supports only rules $rules" rc 3 paxos.finalize 5
-	ok "the others open their old snapshots" eval 'saved 1 && upgrades 1 && saved 2 && upgrades 2'
-	ok "the group is finalized" eval 'comes_true 10 is OK rc 1 paxos.finalize 5 && writes_by_rules 5'
-done
+begin_redis "an upgrade"
+ok "three old servers agree" starts_released
+ok "a new one replays their log" eval 'upgrades 3 && redis_logged 3 "from slot 1" && ! fetched_by_channel 3'
+ok "the others open their old snapshots" eval 'saved 1 && upgrades 1 && saved 2 && upgrades 2'
+ok "the group is finalized" eval 'comes_true 10 is OK rc 1 paxos.finalize && writes_by_rules 5'
 begin_redis "cleanup"

@@ -25,7 +25,9 @@
 
 #include <paxos/version.h>
 
+#include "../../../userspace/lib/clock.h"
 #include "../../../userspace/lib/log/link.h"
+#include "../../../userspace/lib/testing/model/derived.h"
 #include "../../../userspace/redis/server/call.h"
 #include "../../../userspace/redis/server/host.h"
 
@@ -56,6 +58,7 @@ struct link {
 	unsigned int node;
 	char claim[16];		/* the name of this host's file */
 	uint64_t generation;	/* that the positions belong to */
+	struct derived_progress progress;
 	struct position end;
 	struct position read;	/* the last entry that was learned */
 	bool reading;		/* @read is valid */
@@ -381,8 +384,6 @@ int link_report(struct link *link, const char *name, const struct ipc_report *re
 
 	(void)name;
 	(void)generation;
-	if (report->unapplied && !faccessat(link->directory, "module-0.4.0", F_OK, 0))
-		return -EOPNOTSUPP;
 	snprintf(file, sizeof(file), "reports%u", link->node);
 	fd = openat(link->directory, file, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 	if (fd < 0 || write(fd, report, sizeof(*report)) != sizeof(*report))
@@ -477,6 +478,7 @@ int link_status(struct link *link, struct ipc_status *status)
 		peer->address.v4.sin_addr.s_addr = htonl(0x7f000000 + host);
 		status->peers++;
 	}
+	derive_status(&link->progress, status, now_us());
 	return 0;
 }
 

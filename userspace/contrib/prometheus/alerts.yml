@@ -66,8 +66,7 @@ groups:
           action: Run paxosctl status {{ $labels.group }} on {{ $labels.instance }}, and repair that network before the other one fails
 
       - alert: PaxosJournalFilling
-        # Older releases export only bytes, of which the last 7 MiB are reserved.
-        expr: (paxos_journal_fullness_ratio or paxos_journal_used_bytes / (paxos_journal_size_bytes - 7 * 2^20)) > 0.8
+        expr: paxos_journal_fullness_ratio > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -67,7 +67,7 @@ int link_request(struct link *link, const struct link_request *request, uint32_t
 int link_call(struct link *link, const struct link_request *request, struct ipc_result *result);
 
 int link_status(struct link *link, struct ipc_status *status);
-/* As ipc_claim_report(): immediate, and -EOPNOTSUPP with an older module. */
+/* As ipc_claim_report(): it does not wait. */
 int link_report(struct link *link, const char *name, const struct ipc_report *report,
 		uint64_t generation);
 /* As ipc_learn().  A callback of @reader may call it once more. */

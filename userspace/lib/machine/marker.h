@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-only */
 /*
  * A marker is a log entry that asks the programs to do something at its slot.  It is a batch
- * without values, so it has no effect on the state, and older libraries pass over it.
+ * without values, so it has no effect on the state.
  */
 #ifndef PAXOS_LIB_MARKER_H
 #define PAXOS_LIB_MARKER_H

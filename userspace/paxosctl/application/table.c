@@ -126,6 +126,9 @@ int lock_table_open(const char *group, int *device, struct lock_queue *queue)
 {
 	int code;
 
+	if (ipc_module_too_old("paxos_lock"))
+		return fail(EXIT_REFUSED,
+			    "the loaded paxos_lock module is too old: stop all groups, then load the installed version (modprobe -r paxos_lock paxos; modprobe paxos)");
 	*device = lock_device_call(PAXOS_LOCK_SELECT, group);
 	if (*device < 0)
 		return explain(group, *device);

@@ -47,30 +47,6 @@ const struct option_row global_options[] = {
 	{ 0 },
 };
 
-/* Abbreviations that a release accepted, and that a later option would make ambiguous. */
-static const struct {
-	const char *command, *abbreviation, *option;
-} kept_abbreviations[] = {
-	{ "backup", "t", "timeout" },
-	{ "config new", "k", "key-file" },
-	{ "config new", "ke", "key-file" },
-	{ "create", "s", "size" },
-	{ "create", "si", "size" },
-	{ "group add", "k", "key-file" },
-	{ "group add", "ke", "key-file" },
-	{ "group add", "le", "learn" },
-	{ "group add", "lea", "learn" },
-	{ "join", "s", "size" },
-	{ "join", "si", "size" },
-	{ "learn", "s", "since" },
-	{ "learn", "t", "timeout" },
-	{ "salvage", "f", "force" },
-	{ "salvage", "t", "timeout" },
-	{ "stats", "t", "timeout" },
-};
-
-#define KEPT_ABBREVIATIONS (sizeof(kept_abbreviations) / sizeof(kept_abbreviations[0]))
-
 /* The rows of a command line, in the form that getopt_long() takes. */
 struct grammar {
 	struct option names[MERGED_MAX];
@@ -101,23 +77,6 @@ static void add_rows(struct grammar *grammar, const struct option_row *table)
 		if (row->letter)
 			sprintf(strchr(grammar->letters, '\0'), takes ? "%c:" : "%c", id);
 	}
-}
-
-/* Copies @options to @all, and adds the kept abbreviations of @command as exact names. */
-static void add_abbreviations(struct option *all, const struct option *options,
-			      const struct command *command)
-{
-	for (; options->name; options++) {
-		*all++ = *options;
-		for (size_t i = 0; command && i < KEPT_ABBREVIATIONS; i++) {
-			if (strcmp(kept_abbreviations[i].command, command->name) ||
-			    strcmp(kept_abbreviations[i].option, options->name))
-				continue;
-			*all = *options;
-			all++->name = kept_abbreviations[i].abbreviation;
-		}
-	}
-	*all = *options;
 }
 
 /* Of @known, without the dashes; NULL: none is near. */
@@ -185,7 +144,6 @@ void args_take_json(char **argv)
 
 int args_parse(struct args *args, int argc, char **argv, bool leading, int *next)
 {
-	struct option all[MERGED_MAX + KEPT_ABBREVIATIONS];
 	struct grammar grammar = { .letters = "+:" };
 	struct value value;
 	char problem[sizeof(value.problem) + 32] = "";
@@ -193,13 +151,12 @@ int args_parse(struct args *args, int argc, char **argv, bool leading, int *next
 
 	add_rows(&grammar, global_options);
 	add_rows(&grammar, args->command ? args->command->options : NULL);
-	add_abbreviations(all, grammar.names, args->command);
 	for (int i = argc - 1; !leading && i > 0; i--)
 		if (!strcmp(argv[i], "--"))
 			args->literal = argc - 1 - i;
 	opterr = 0;
 	optind = 0;
-	while ((id = getopt_long(argc, argv, grammar.letters + !leading, all, NULL)) != -1) {
+	while ((id = getopt_long(argc, argv, grammar.letters + !leading, grammar.names, NULL)) != -1) {
 		const struct option_row *row = grammar.by_id[id].row;
 
 		/* In flock(1), --timeout is --wait, which has a wider range. */

@@ -56,7 +56,7 @@ static int require_sponsor(const struct host *host)
 	if (roster_says(roster, PAXOS_JOIN_EXISTS))
 		return fail(EXIT_UNHEALTHY, "group %s exists, but has no quorum: start its other hosts or, if a majority is lost for good, recover it on a survivor; then run paxosctl join here",
 			    host->conf.group);
-	return fail(EXIT_UNHEALTHY, "no member of group %s answers: check the addresses, the firewall, and that %s is the key that the group sends with, which is the key_file of a member's file. A group without a key, or whose members run version 0.3.0 or older, never answers: use init --join and member add",
+	return fail(EXIT_UNHEALTHY, "no member of group %s answers: check the addresses, the firewall, and that %s is the key that the group sends with, which is the key_file of a member's file. A group without a key never answers: use init --join and member add",
 		    host->conf.group, host->conf.add.key_file);
 }
 

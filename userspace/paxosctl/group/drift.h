@@ -27,7 +27,6 @@ struct difference {
 	union address before, after;		/* family 0: none */
 	union address second_before, second_after;
 	bool member;				/* of the running group */
-	bool skipped;				/* by a reload: no user gave that address */
 	bool silent;				/* after a reload: @after has not answered */
 };
 

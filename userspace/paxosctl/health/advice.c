@@ -101,9 +101,6 @@ static void advise_replica(json_t *list, const struct ipc_status *status,
 	if (replica->condition == CONDITION_FAILED && !strcmp(app->name, "redis") && error &&
 	    reporter_slot(error) && !strstr(error, REPORTER_FAILED))
 		advise_entry(list, status, app, replica);
-	else if (replica->condition == CONDITION_FAILED && !replica->claim->running_known)
-		say(list, "application '%s' on node %u has failed or is busy (%s): only if its process has exited, correct the cause and start it, and keep a copy of any file that you remove",
-		    app->name, replica->node, error ?: "see its log");
 	else if (replica->condition == CONDITION_FAILED)
 		say(list, "application '%s' on node %u has failed (%s): correct the cause and restart it, and keep a copy of any file that you remove",
 		    app->name, replica->node, error ?: "see its log");

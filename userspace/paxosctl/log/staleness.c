@@ -112,7 +112,6 @@ void staleness_watch(struct staleness *staleness, const char *group, struct ipc_
 	uint64_t brief_ms;
 
 	if (status) {
-		health_watch(&staleness->watch, status, now);
 		health = health_of(status);
 		staleness->election_ms = status->election_ms;
 	}

@@ -11,7 +11,6 @@ struct staleness {
 	uint64_t delivered;	/* at that time */
 	uint32_t election_ms;
 	bool warned;
-	struct health_watch watch;
 };
 
 /*

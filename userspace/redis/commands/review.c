@@ -85,7 +85,7 @@ static bool is_offered(const struct review *review, const char *name)
 static const char *not_reviewed(const struct review *review, const char *kind, const char *name)
 {
 	if (!review->filter && is_for_later_rules(review, name))
-		return formatted("ERR paxos: %s%s requires rules 3: " RULES_ADVICE " 3",
+		return formatted("ERR paxos: %s%s requires rules 3: " RULES_ADVICE,
 				 kind, name);
 	return formatted("ERR paxos: %s%s has not been reviewed for replication: " ALLOW,
 			 kind, name, name);

@@ -36,7 +36,7 @@ static bool parse(const char *name, const char *text, struct position *position)
 
 	if (sscanf(text, "%llu.%u%n", &position->slot, &position->number, &length) != 2)
 		return false;
-	/* Version 0.3.0 has this argument without check digits. */
+	/* Stored settings from before rules 4 have no check digits. */
 	if (position->unit == STUCK_SCRIPT && !text[length])
 		return !text[strspn(text, "0123456789.")];
 	if (position->unit == STUCK_OPERATION && text[length] && strchr(text + length + 1, '-'))
@@ -99,9 +99,6 @@ static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int arg
 {
 	struct skip_value value = skip_value(SKIP_SCRIPT, stuck.script.slot, stuck.script.number);
 
-	/* A host may still have version 0.3.0, which refuses check digits. */
-	if (run.rules < 4)
-		value.text[strcspn(value.text, "-")] = '\0';
 	return answer_errorf(ctx,
 			     "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument %s %s (see paxos-redis(7))",
 			     SKIP_SCRIPT, value.text);

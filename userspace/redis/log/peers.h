@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Messages between the servers, outside the log.  They are encrypted with the group's key, and may
- * be lost.  Hosts with a Redis or kernel module of version 0.1.0 neither send nor receive them.
- * Each message begins with a little-endian magic number, which selects its handler.
+ * be lost.  Each message begins with a little-endian magic number, which selects its handler.
  */
 #ifndef PAXOS_REDIS_PEERS_H
 #define PAXOS_REDIS_PEERS_H

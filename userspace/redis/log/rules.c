@@ -223,14 +223,14 @@ static const char *find_danger(void)
 	struct log_status status;
 
 	if (other && (rules.version < 4 || !switch_node_of_other_series(rules.version, false)))
-		return formatted("node %u has another server series, so the hosts can diverge: install the same one on all hosts, then run PAXOS.FINALIZE 5",
+		return formatted("node %u has another server series, so the hosts can diverge: install the same one on all hosts, then run PAXOS.FINALIZE",
 				 other);
 	if (rules.stage != STAGE_NEW || clock_steady_ms() < warning.due_ms || log_status(&status))
 		return "";
 	silent = take_census(&status.kernel).silent;
 	if (!silent)
 		return "";
-	return formatted("the group keeps rules 1, because no server answers on node %u: check gid-snapshots on both hosts; only if it has no server, run PAXOS.FINALIZE 5 FORCE",
+	return formatted("the group keeps rules 1, because no server answers on node %u: check gid-snapshots on both hosts; only if it has no server, run PAXOS.FINALIZE FORCE",
 			 silent);
 }
 
@@ -245,7 +245,7 @@ static void warn(void)
 		return;
 	warning.advised = true;
 	redis.log(call_ctx, "warning",
-		  "paxos: with rules %u, an upgrade of this server to another release series can lose writes: first %s 4",
+		  "paxos: with rules %u, an upgrade of this server to another release series can lose writes: first %s",
 		  rules.version, RULES_ADVICE);
 }
 
@@ -258,7 +258,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 	timer_start(HELLO_MS, tick, NULL);
 }
 
-/* PAXOS.FINALIZE [VERSION] [FORCE] */
+/* PAXOS.FINALIZE [VERSION] [FORCE].  The default is the newest version that all servers support. */
 static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct bytes operation = { 0 };
@@ -266,14 +266,14 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 	const char *why = log_status(&status);
 	struct census census = take_census(&status.kernel);
 	bool force = argc > 1 && is_word(argv[argc - 1], "force");
-	long long version = 2;
+	long long version = census.newest > rules.version ? census.newest : rules.version;
 
 	if (argc - force > 2 || (argc - force == 2 && redis.to_integer(argv[1], &version)) ||
 	    version < 2 || version > RULES_NEWEST)
 		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3|4|5] [FORCE]");
 	if (why)
 		return answer_errorf(ctx, "TRYAGAIN nothing was changed: %s", why);
-	if (argc - force == 2 && version < rules.version)
+	if (version < rules.version)
 		return answer_errorf(ctx, "ERR paxos: the group has rules %u, and cannot go back",
 				     rules.version);
 	if (version > census.newest && version > rules.version)
@@ -282,7 +282,7 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 				     census.oldest_node, census.newest);
 	if (census.silent && !force && version > rules.version)
 		return answer_errorf(ctx,
-				     "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
+				     "ERR paxos: node %u does not run the Redis module: start it, or add FORCE if it has no Redis server",
 				     census.silent);
 	if (version >= 4 && version > rules.version && switch_node_of_other_series(version, true))
 		return answer_errorf(ctx,

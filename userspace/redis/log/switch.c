@@ -270,7 +270,7 @@ static int request_switch(struct redis_ctx *ctx, struct redis_string **argv, int
 	if (argc > 3 || (argc == 3 && !is_word(argv[2], "force")))
 		return redis.answer_error(ctx, "ERR usage: PAXOS.SWITCH SERIES [FORCE]");
 	if (rules_version() < 4 && !series_stopped())
-		return redis.answer_error(ctx, "ERR paxos: " RULES_ADVICE " 4");
+		return redis.answer_error(ctx, "ERR paxos: " RULES_ADVICE);
 	if (!guard_verified() || away())
 		return answer_errorf(ctx, "TRYAGAIN nothing was changed: %s",
 				     away_reason() ?: guard_reason());

@@ -3,9 +3,9 @@
  * redis-cli --rdb gets a portable file from export.c.  Replicas are refused.  Every other client
  * gets the module's own snapshot from Redis.
  *
- * redis-cli sends "REPLCONF capa eof" and then "REPLCONF rdb-only 1".  Peers, including those of
- * version 0.1.0, send them in the opposite order, and paxos-redis sends only the second.  Versions
- * of redis-cli before 6.2 do not send "rdb-only", so its absence does not identify a replica.
+ * redis-cli sends "REPLCONF capa eof" and then "REPLCONF rdb-only 1".  Peers send them in the
+ * opposite order, and paxos-redis sends only the second.  Versions of redis-cli before 6.2 do not
+ * send "rdb-only", so its absence does not identify a replica.
  *
  * A replica falls back to SYNC if PSYNC fails.  It would replace its data with a snapshot that it
  * cannot load, and the server would send it no later writes.

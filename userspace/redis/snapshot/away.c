@@ -147,8 +147,8 @@ static const char *check_fetched(const struct incoming *fetched, const struct lo
 	if (last < needed_slot(status) || source->slot < floor_slot())
 		return "it is too old";
 	/*
-	 * Peers of version 0.1.0 do not announce the log's identity, so a blank node learns it only
-	 * by skipping ahead.  It has no entries to lose, and the snapshot is verified before use.
+	 * A blank node that does not know the log's identity learns it by skipping ahead.  It has
+	 * no entries to lose, and the snapshot is verified before use.
 	 */
 	if (!status->lineage.known && status->needs_snapshot) {
 		tell_node(status, source->slot);
@@ -303,7 +303,7 @@ void away_replace(const char *why, uint64_t slot, const char *trusted)
 	state.replaying = false;
 	guard_suspend();
 	incoming_close();
-	/* These are peers of version 0.1.0 that are receiving the data. */
+	/* These are peers that are receiving the data with SYNC. */
 	redis.free_reply(call_plain(call_ctx, "CLIENT", "Eccc", "KILL", "TYPE", "replica"));
 	export_abort_all("this host's data is being replaced");
 	/* The current entry may still refer to some of them. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Named additions to the module's record in a snapshot.  They are stored as pairs in its list of
- * settings, where version 0.1.0 skips unknown names, so that version can still load the file.
+ * settings, where a reader skips unknown names.
  */
 #ifndef PAXOS_REDIS_EXTRA_H
 #define PAXOS_REDIS_EXTRA_H

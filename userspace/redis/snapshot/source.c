@@ -4,7 +4,7 @@
  *
  * A snapshot records this source, never the identity of whichever log is running, so saving cannot
  * make foreign data look valid.  The identity and the fingerprints are stored as extra pairs in the
- * snapshot's list of settings.  Version 0.1.0 skips unknown names there and still reads the file.
+ * snapshot's list of settings.
  */
 #include <string.h>
 

@@ -29,7 +29,6 @@ struct node {
 	bool unloaded;		/* the module is not loaded */
 	unsigned int module;	/* counts reloads */
 	unsigned int side;	/* nodes on different sides of a partition have no contact */
-	uint32_t version;
 	uint64_t generation;
 	uint64_t started_us;	/* it is in state starting until then */
 	uint64_t lag_us;

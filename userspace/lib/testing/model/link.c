@@ -7,6 +7,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "derived.h"
 #include "group.h"
 
 #define RECEIVE_MAX	64		/* events per link_receive() */
@@ -38,6 +39,7 @@ struct link {
 	bool receiving;
 	size_t bytes;
 	struct event *first, *last;
+	struct derived_progress progress;
 };
 
 static struct link *links;
@@ -332,9 +334,11 @@ int link_status(struct link *link, struct ipc_status *status)
 {
 	int error = reach_group(link, 0);
 
-	if (!error)
-		node_status(link->node, status);
-	return error;
+	if (error)
+		return error;
+	node_status(link->node, status);
+	derive_status(&link->progress, status, time_us);
+	return 0;
 }
 
 int link_report(struct link *link, const char *name, const struct ipc_report *report,

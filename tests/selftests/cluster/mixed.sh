@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# This module beside the previous release, with and without a key.
+. ./cluster/mixed-lib.sh
+
+commits_under_each_leader() {
+	local leader host
+	lose_pieces 3 5% || return
+	for leader in 1 2 3; do
+		comes_true 30 lead $leader || return
+		for host in 1 2 3; do
+			long_lines 10 | px $host -t 60 propose kv --lines >/dev/null || return
+		done
+	done
+	lose_pieces 3 off && agree
+}
+
+# Without the feature bits in its HELLOs, a peer would get no window and no reports.
+understands_peers() { # host
+	px "$1" -j status kv >/tmp/status && is 0 count_of "$1" malformed && is 0 count_of "$1" broken &&
+		is 2 eval "grep -o '\"window\":[1-9]' /tmp/status | wc -l" && px "$1" wait kv safe-to-stop
+}
+
+upgrades_and_returns() {
+	switch 2 new && values 2 20 && switch 1 new && values 1 20 && switch 3 previous &&
+		values 3 20 && switch 1 previous && switch 2 previous && values 2 20 && agree
+}
+
+for option in "$default_security" --insecure; do
+	begin "two hosts of the previous release and a new one, ${option%% *}"
+	security=$option
+	use previous 1 2 && use new 3
+	ok "the group forms" eval 'format_disks 3 && start_cluster 3'
+	ok "large values commit at 5% loss under each leader" commits_under_each_leader
+	ok "the old hosts understand the new one" understands_peers 1
+	ok "the new host understands the old ones" understands_peers 3
+	ok "the hosts are upgraded, and all return" upgrades_and_returns
+done
+begin "end of mixed"
+ok "no kernel warning" no_warning
