@@ -60,6 +60,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 		published->room = paxos_diagnose_room(group);
 		published->filling = paxos_diagnose_filling(group);
 		published->disk_idle = paxos_diagnose_disk_idle(group);
+		published->overwritten = group->disktest.error == -EMEDIUMTYPE;
 		published->trim_due = paxos_journal_uses(group->journal, 4);
 		published->single_copy = paxos_retain_single_copy(group);
 	}

@@ -29,6 +29,7 @@ struct paxos_published {
 	u8 room;			/* enum paxos_room; valid in PAXOS_PHASE_RUNNING */
 	u8 filling;			/* enum paxos_filling; likewise */
 	bool disk_idle;			/* see paxos_diagnose_disk_idle() */
+	bool overwritten;		/* a test of the disk found overwritten superblocks */
 	bool trim_due;			/* see struct paxos_status */
 	u32 stalled_ms;			/* see progress.c */
 	u64 single_copy;		/* see paxos_retain_single_copy() */

@@ -179,7 +179,7 @@ static int await_grant(const struct lock_attempt *attempt, uint64_t *token)
 static bool fails_next_write(const struct ipc_status *status)
 {
 	return status->state == PAXOS_STATE_OK && status->reason_code == PAXOS_REASON_DISK_FAILED &&
-	       !strstr(status->reason, "overwritten superblocks");
+	       !status->overwritten;
 }
 
 static bool peers_have_quorum(const struct ipc_status *status)
