@@ -37,20 +37,8 @@ bool chacha20poly1305_decrypt(u8 *dst, const u8 *src, size_t src_len, const u8 *
 							  (u8 *)wide, key);
 }
 
-/* In the module, kmod/net/cipher.c provides the following three. */
+/* In the module, kmod/net/cipher.c provides this. */
 void paxos_subkey(u8 *subkey, const u8 *key, const u8 *nonce)
 {
 	crypto_core_hchacha20(subkey, nonce, key, NULL);
-}
-
-void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *head, u32 head_size, u64 nonce,
-		   const u8 *key)
-{
-	chacha20poly1305_encrypt(to, text, length, head, head_size, nonce, key);
-}
-
-bool paxos_decrypt(u8 *sealed, u32 length, const u8 *head, u32 head_size, u64 nonce, const u8 *key)
-{
-	return chacha20poly1305_decrypt(sealed, sealed, length + PAXOS_TAG_SIZE, head, head_size,
-					nonce, key);
 }

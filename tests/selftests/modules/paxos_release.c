@@ -71,7 +71,7 @@ static void unstarted(void)
 	/* Each repetition would drop a reference that it does not have. */
 	for (i = 0; i < 10; i++) {
 		memset(&learner, POISON_FREE, sizeof(learner));
-		memset(&user.node, POISON_FREE, sizeof(user.node));
+		memset(&user, POISON_FREE, sizeof(user));
 		learner.ops = &ops;
 		user.name = KBUILD_MODNAME;
 		user.exclusive = true;
