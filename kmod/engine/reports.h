@@ -5,19 +5,10 @@
 
 #include <paxos/application.h>
 
-#include "../core/format/report.h"
+#include "../core/trimming/trimming.h"
 
 struct paxos_group;
 struct paxos_requester;
-
-/* The last REPORT of a peer. */
-struct paxos_peer_report {
-	u16 node;
-	bool outdated;			/* the peer has restarted since */
-	u64 session;
-	u64 received_us;
-	struct paxos_node_report report;
-};
 
 struct paxos_reports {
 	/* Under published.lock. */
@@ -28,23 +19,16 @@ struct paxos_reports {
 	struct paxos_requester *socket[PAXOS_APPLICATIONS];
 	bool closed;			/* the group has ended, so @socket stays empty */
 
-	/* Changed under both the engine lock and published.lock. */
-	struct paxos_peer_report *peer[PAXOS_MEMBERS_MAX];	/* by member index; may be NULL */
+	/* Under the engine lock.  The peers' reports are changed under published.lock too. */
+	struct paxos_exchange exchange;
 
 	/* As in the superblock, which follows it shortly.  Only the engine writes it. */
 	u64 applications;
 
 	/* Under the engine lock. */
 	bool claimed[PAXOS_APPLICATIONS];	/* its claim was set since the group started */
-	bool informed;			/* enough peers have reported since the group started */
-	u64 started_us;			/* time of the first poll */
 	u64 number;			/* of the last REPORT that was sent */
-	u64 trim;			/* in that REPORT */
-	bool wanted;			/* that REPORT asked for a save */
 	bool asks_test;			/* it asked for disk tests */
-	u32 told;			/* mask of its receivers */
-	u64 sent_us;
-	u64 interval_us;		/* until the next REPORT; 0: something has changed */
 };
 
 void paxos_reports_load(struct paxos_group *group);
@@ -64,6 +48,5 @@ void paxos_reports_poll(struct paxos_group *group);
 
 /* Under published.lock. */
 void paxos_reports_update_presence(struct paxos_reports *reports);
-const struct paxos_peer_report *paxos_reports_of(const struct paxos_reports *reports, u16 node);
 
 #endif /* _PAXOS_REPORTS_H */

@@ -45,24 +45,6 @@ void paxos_link_propose(struct paxos_group *group)
 	paxos_driver_put(machine);
 }
 
-static void view_peer(const struct paxos_group *group, struct sm_member *member)
-{
-	const struct paxos_peer_report *peer = paxos_reports_of(&group->reports, member->node);
-	const struct paxos_reported_claim *claim;
-
-	/* A machine with its own format sends no report. */
-	member->runs = group->kernel != PAXOS_KERNEL_MACHINE;
-	if (!peer)
-		return;
-	member->size = peer->report.size;
-	member->used = peer->report.used;
-	member->trim = peer->report.trim;
-	member->needs = peer->report.wanted;
-	for (claim = peer->report.claim; claim < peer->report.claim + peer->report.claims; claim++)
-		member->runs |= claim->report.presence == PAXOS_PRESENCE_RUNNING &&
-				claim->report.ready;
-}
-
 /*
  * A user's trim discards nothing itself.  While it is queued, the machines write a checkpoint that
  * covers its slot, and the nodes trim to that.
@@ -88,21 +70,18 @@ static void update_view(struct paxos_group *group)
 {
 	struct paxos_machine_link *link = &group->link;
 	struct sm_view *view = &link->view;
-	u32 i;
+	struct paxos_usage usage;
 
+	paxos_journal_usage(group->journal, &usage);
 	spin_lock(&link->lock);
 	sm_view_init(view, &group->published.view, group->mode == PAXOS_MODE_BASIC);
+	sm_view_journals(view, &usage, paxos_log_first(group->log) - 1, &group->reports.exchange,
+			 group->kernel != PAXOS_KERNEL_MACHINE);
 	view->serves &= group->phase == PAXOS_PHASE_RUNNING;
 	view->trim_due = group->published.trim_due;
-	view->scarce = group->fx->journal_scarce;
 	view->election_ms = group->election_ms;
 	view->requested = requested_trim(group);
 	view->member[0].node = group->node;
-	view->member[0].trim = paxos_log_first(group->log) - 1;
-	view->member[0].size = paxos_journal_size(group->journal);
-	view->member[0].used = paxos_journal_used(group->journal);
-	for (i = 1; i < view->members; i++)
-		view_peer(group, &view->member[i]);
 	WRITE_ONCE(link->views, link->views + 1);
 	spin_unlock(&link->lock);
 }
@@ -137,28 +116,11 @@ void paxos_link_poll(struct paxos_group *group)
 		paxos_link_wake(link);
 }
 
-/* The slot through which the log's checkpoints let this node trim. */
-u64 paxos_link_trim_point(struct paxos_group *group)
+/* Add to @in how far the log's checkpoints let this node trim and skip. */
+void paxos_link_trim_points(struct paxos_group *group, struct paxos_trimming_input *in)
 {
 	struct paxos_machine_link *link = &group->link;
-	bool works = READ_ONCE(link->works);
-	u64 through = works ? READ_ONCE(link->trim) : 0;
 
-	if (group->kernel == PAXOS_KERNEL_MACHINE && (!works || sm_must_follow(&link->view)))
-		through = max(through, sm_follow_trims(&link->awaited, &link->view));
-	return through;
-}
-
-/* The slot that this node should skip to, or 0. */
-u64 paxos_link_skip_point(struct paxos_group *group)
-{
-	if (group->kernel == PAXOS_KERNEL_MACHINE)
-		return sm_skip_point(&group->link.view, paxos_link_trim_point(group));
-	if (!READ_ONCE(group->link.works))
-		return 0;
-	/*
-	 * The peers in a lock group may be too old to report their trim points.  Newer ones write
-	 * a checkpoint when they see that none covers this node's.
-	 */
-	return group->published.view.snapshot ?: sm_skip_point(&group->link.view, 0);
+	sm_trim_points(in, &link->awaited, &link->view, READ_ONCE(link->works),
+		       READ_ONCE(link->trim));
 }

@@ -34,8 +34,7 @@ struct paxos_machine_link {
 /* Under the engine lock. */
 void paxos_link_poll(struct paxos_group *group);
 bool paxos_link_handles(const struct paxos_group *group, const struct paxos_request *request);
-u64 paxos_link_trim_point(struct paxos_group *group);
-u64 paxos_link_skip_point(struct paxos_group *group);
+void paxos_link_trim_points(struct paxos_group *group, struct paxos_trimming_input *in);
 
 /* Without the engine lock. */
 void paxos_link_submitted(struct paxos_group *group);

@@ -33,7 +33,7 @@ u64 sm_space_needed(const struct sm *sm)
 	return (STATES * (u64)sm->ops.state_max + UNUSABLE + 2 * MIB - 1) & ~(MIB - 1);
 }
 
-/* Begin @view with what the core knows.  The caller adds the journals, @runs and the timeout. */
+/* Begin @view with what the core knows.  The caller adds the journals and the timeout. */
 void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basic)
 {
 	const struct paxos_peer_view *peer;
@@ -60,6 +60,40 @@ void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basi
 	}
 	/* A node with a full journal fetches nothing, so the core finds no need for a snapshot. */
 	view->member[0].needs = full ? port_max(node->snapshot, node->commit + 1) : node->snapshot;
+}
+
+static void take_report(struct sm_member *member, const struct paxos_node_report *report)
+{
+	const struct paxos_reported_claim *claim;
+
+	member->size = report->size;
+	member->used = report->used;
+	member->trim = report->trim;
+	member->needs = report->wanted;
+	for (claim = report->claim; claim < report->claim + report->claims; claim++)
+		member->runs |= claim->report.presence == PAXOS_PRESENCE_RUNNING &&
+				claim->report.ready;
+}
+
+/* Add this node's journal, which is trimmed through @trim, and what the peers report. */
+void sm_view_journals(struct sm_view *view, const struct paxos_usage *usage, u64 trim,
+		      const struct paxos_exchange *exchange, bool raw)
+{
+	const struct paxos_peer_report *peer;
+	u32 i;
+
+	view->raw = raw;
+	view->scarce = usage->filling;
+	view->member[0].trim = trim;
+	view->member[0].size = usage->size;
+	view->member[0].used = usage->used;
+	for (i = 1; i < view->members; i++) {
+		/* A machine with its own format sends no report. */
+		view->member[i].runs = raw;
+		peer = paxos_exchange_report(exchange, view->member[i].node);
+		if (peer)
+			take_report(&view->member[i], &peer->report);
+	}
 }
 
 /* The leader writes a checkpoint first, because its parts need no forwarding. */
@@ -247,4 +281,22 @@ u64 sm_skip_point(const struct sm_view *view, u64 trim)
 		if (view->member[i].up)
 			trim = port_max(trim, view->member[i].trim);
 	return needs && trim >= needs ? trim : 0;
+}
+
+/*
+ * Add to @in how far the log's checkpoints let this node trim and skip.  If it has a machine that
+ * @works, that allows a trim through @trim.  For @awaited, see sm_follow_trims().
+ */
+void sm_trim_points(struct paxos_trimming_input *in, struct sm_checkpoint *awaited,
+		    const struct sm_view *view, bool works, u64 trim)
+{
+	in->machine_trim = works ? trim : 0;
+	if (view->raw) {
+		/* The peers write a checkpoint when they see that none covers this trim point. */
+		in->machine_skip = works ? in->snapshot ?: sm_skip_point(view, 0) : 0;
+		return;
+	}
+	if (!works || sm_must_follow(view))
+		in->machine_trim = port_max(in->machine_trim, sm_follow_trims(awaited, view));
+	in->machine_skip = sm_skip_point(view, in->machine_trim);
 }

@@ -3,7 +3,7 @@
 #ifndef _PAXOS_MACHINE_VIEW_H
 #define _PAXOS_MACHINE_VIEW_H
 
-#include "../core/replica.h"
+#include "../core/trimming/trimming.h"
 
 struct sm_member {
 	u16 node;
@@ -17,6 +17,7 @@ struct sm_member {
 
 struct sm_view {
 	bool serves;			/* the node takes part in a group that can choose values */
+	bool raw;			/* the group lacks "kernel = machine" */
 	bool trim_due;			/* half of its space for values is used */
 	bool scarce;			/* all of that space is used */
 	u16 leader;
@@ -36,6 +37,10 @@ struct sm_checkpoint {
 };
 
 void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basic);
+void sm_view_journals(struct sm_view *view, const struct paxos_usage *usage, u64 trim,
+		      const struct paxos_exchange *exchange, bool raw);
+void sm_trim_points(struct paxos_trimming_input *in, struct sm_checkpoint *awaited,
+		    const struct sm_view *view, bool works, u64 trim);
 u64 sm_follow_trims(struct sm_checkpoint *awaited, const struct sm_view *view);
 bool sm_must_follow(const struct sm_view *view);
 bool sm_all_have_trimmed(const struct sm_view *view, u64 slot);

@@ -28,38 +28,10 @@ u8 paxos_diagnose_room(const struct paxos_group *group)
 /* The name of the claim that prevents automatic trimming, or NULL. */
 const char *paxos_diagnose_blocking_claim(const struct paxos_group *group)
 {
-	const struct paxos_super_claim *claim = paxos_retain_blocker(group);
+	const struct paxos_super_claim *claim = paxos_claims_lowest(&group->claims);
 
-	return claim ? claim->name : NULL;
-}
-
-/*
- * Are three quarters of the space for values used, and who must free some?  The answer is not a
- * reason.  Equal journals fill up together, and any reason fails the health check that load
- * balancers use, so they would drop all hosts of a group that still works.
- */
-enum paxos_filling paxos_diagnose_filling(const struct paxos_group *group)
-{
-	const struct paxos_retain *retain = &group->retain;
-	const char *claim;
-	u64 saved;
-
-	if (!paxos_journal_uses(group->journal, 6))
-		return PAXOS_FILLING_NONE;
-	if (group->exclusive)
-		return PAXOS_FILLING_MANAGED;
-	claim = paxos_diagnose_blocking_claim(group);
-	if (claim)
-		return paxos_is_application(claim) ? PAXOS_FILLING_MANAGED :
-						     PAXOS_FILLING_UNTRIMMED;
-	if (paxos_retain_unsaved(group, &saved) || paxos_retain_keeps_copy(group))
-		return PAXOS_FILLING_MANAGED;
-	if (paxos_retain_makes_room(retain))
-		return PAXOS_FILLING_NONE;
-	/* After a start, it takes a moment to learn whether any member has an application. */
-	if (retain->saved.own || retain->saved.unknown || !group->reports.informed)
-		return PAXOS_FILLING_MANAGED;
-	return PAXOS_FILLING_UNTRIMMED;
+	return claim && paxos_trimming_obstacle(&group->retain.rules.in) == PAXOS_OBSTACLE_CLAIM ?
+	       claim->name : NULL;
 }
 
 /* Replace the reason; returns its length. */
@@ -145,31 +117,33 @@ static bool lacks_space(const struct paxos_view *view, u8 room)
 					 view->reason_code == PAXOS_REASON_JOURNAL_EXHAUSTED);
 }
 
-/* Name the claim, here or on the peers, that keeps retain.c from resolving the current reason. */
+/* Name the claim, here or on the peers, that keeps a trim from resolving the current reason. */
 static void explain_claim(const struct paxos_group *group, struct paxos_view *view, u8 room)
 {
 	const char *full = view->reason_code == PAXOS_REASON_JOURNAL_FILLING ? "almost full" :
 									       "full";
-	const struct paxos_super_claim *claim;
-	u64 saved;
+	const struct paxos_trimming_input *in = &group->retain.rules.in;
+	enum paxos_obstacle obstacle;
+	const char *claim;
 
 	/* An exclusive group trims regardless of claims. */
-	if (group->exclusive)
+	if (group->exclusive || !view->reason_code)
 		return;
-	claim = view->reason_code ? paxos_retain_blocker(group) : NULL;
+	obstacle = paxos_trimming_obstacle(in);
+	claim = paxos_diagnose_blocking_claim(group);
 	if (claim && view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED)
 		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
 			   "snapshot needed: claim %s needs slots that this node cannot fetch; install a snapshot through %llu or later",
-			   claim->name, view->snapshot);
+			   claim, view->snapshot);
 	else if (claim && lacks_space(view, room))
 		set_reason(view, PAXOS_REASON_JOURNAL_CLAIMED,
 			   "the journal is %s: claim %s prevents trimming past slot %llu",
-			   full, claim->name, le64_to_cpu(claim->slot));
-	else if (lacks_space(view, room) && paxos_retain_unsaved(group, &saved))
+			   full, claim, in->claim);
+	else if (lacks_space(view, room) && obstacle == PAXOS_OBSTACLE_UNSAVED)
 		set_reason(view, PAXOS_REASON_JOURNAL_UNSAVED,
 			   "the journal is %s: this node runs no application, and none on a peer has saved its state past slot %llu",
-			   full, saved);
-	else if (lacks_space(view, room) && paxos_retain_keeps_copy(group))
+			   full, paxos_trimming_saved(in));
+	else if (lacks_space(view, room) && obstacle == PAXOS_OBSTACLE_SECOND_COPY)
 		set_reason(view, PAXOS_REASON_JOURNAL_SECOND_COPY,
 			   "the journal is %s: it keeps slots that too few servers have, because single-copy = refuse",
 			   full);
@@ -377,7 +351,7 @@ void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 	/* A busy host may also be the only cause of a missing leader. */
 	if (!view->reason[0] || view->reason_code == PAXOS_REASON_NO_LEADER)
 		explain_late(group, view);
-	if (!view->reason[0] && paxos_retain_copies_pile_up(group))
+	if (!view->reason[0] && paxos_trimming_copies_pile_up(&group->retain.rules.in))
 		set_reason(view, PAXOS_REASON_JOURNAL_SECOND_COPY,
 			   "the journal is filling up: it keeps slots that too few servers have, and commits stop when it is full");
 }

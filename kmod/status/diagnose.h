@@ -21,13 +21,6 @@ struct paxos_stall {
 	u64 late_us, late_by_us;
 };
 
-/* Whether the journal is on its way to becoming full, in ascending order of urgency. */
-enum paxos_filling {
-	PAXOS_FILLING_NONE,		/* it is not, or retain.c is about to trim */
-	PAXOS_FILLING_MANAGED,		/* an application or a server is expected to free space */
-	PAXOS_FILLING_UNTRIMMED,	/* only the operator can free space */
-};
-
 void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view);
 void paxos_diagnose_cannot_vote(struct paxos_view *view, bool not_receiving);
 bool paxos_diagnose_too_long(const struct paxos_group *group, u64 took_us);
@@ -36,19 +29,6 @@ bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 void paxos_diagnose_late(struct paxos_group *group, u64 late_us);
 bool paxos_diagnose_disk_idle(const struct paxos_group *group);
 u8 paxos_diagnose_room(const struct paxos_group *group);
-enum paxos_filling paxos_diagnose_filling(const struct paxos_group *group);
 const char *paxos_diagnose_blocking_claim(const struct paxos_group *group);
-
-/* The highest commit index among the peers that are up. */
-static inline u64 paxos_others_commit(const struct paxos_view *view)
-{
-	u64 commit = 0;
-	u32 i;
-
-	for (i = 0; i < view->peers; i++)
-		if (!view->peer[i].self && view->peer[i].up)
-			commit = max(commit, view->peer[i].commit);
-	return commit;
-}
 
 #endif /* _PAXOS_DIAGNOSE_H */

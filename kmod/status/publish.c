@@ -56,13 +56,14 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 	if (group->phase == PAXOS_PHASE_RUNNING) {
 		paxos_replica_view(group->replica, &published->view);
 		published->stalled_ms = paxos_progress_update(group, &published->view);
+		paxos_retain_look(group);
 		paxos_diagnose_view(group, &published->view);
 		published->room = paxos_diagnose_room(group);
-		published->filling = paxos_diagnose_filling(group);
+		published->filling = paxos_trimming_filling(&group->retain.rules.in);
 		published->disk_idle = paxos_diagnose_disk_idle(group);
 		published->overwritten = group->disktest.error == -EMEDIUMTYPE;
 		published->trim_due = paxos_journal_uses(group->journal, 4);
-		published->single_copy = paxos_retain_single_copy(group);
+		published->single_copy = paxos_trimming_single_copy(&group->retain.rules.in);
 	}
 	publish_state(group, published);
 	published->strays = group->strays;

@@ -32,7 +32,7 @@ struct paxos_published {
 	bool overwritten;		/* a test of the disk found overwritten superblocks */
 	bool trim_due;			/* see struct paxos_status */
 	u32 stalled_ms;			/* see progress.c */
-	u64 single_copy;		/* see paxos_retain_single_copy() */
+	u64 single_copy;		/* see paxos_trimming_single_copy() */
 	u64 since_us;			/* when @state last changed */
 	u64 published_us;		/* time of the last update, partial or whole */
 	u64 viewed_us;			/* time of the last whole update */

@@ -24,7 +24,7 @@ library := health journal history names $(filter-out log/link testing/%, \
 client := address calls decode events ipc journal module number proposals queued stats log/link
 sockets := genl_connect genl_ctrl_resolve genl_ctrl_resolve_grp nl_socket_add_membership \
 	setsockopt poll sendto recvfrom
-model := $(basename $(wildcard model/*.c)) \
+model := $(basename $(wildcard model/*.c)) trimming \
 	$(patsubst $(LIB)/%.c,lib/%,$(wildcard $(LIB)/testing/model/*.c))
 targets := entries files messages backups netlink
 
@@ -76,6 +76,10 @@ $(OUT)/clang/client.a: $(client:%=$(OUT)/clang/lib/%.o)
 $(OUT)/gcc/lib/%.o: $(LIB)/%.c
 	@mkdir -p $(@D)
 	$(CC) $(flags) $(includes) -MMD -MP -c -o $@ $<
+
+$(OUT)/%/trimming.o: ../../kmod/core/trimming/rules.c
+	@mkdir -p $(@D)
+	$(if $(filter clang,$*),$(CLANG),$(CC)) $(flags) -MMD -MP -c -o $@ $<
 
 $(OUT)/gcc/%.o: %.c
 	@mkdir -p $(@D)

@@ -28,7 +28,7 @@ objects := $(patsubst %.c,build/%.o,$(filter-out testing/%,$(wildcard *.c */*.c)
 # The test backend replaces the link and the clock, and wraps the files in $(seams).
 seams := machine/api machine/report log/session
 testing := $(patsubst %.c,build/%.o,$(wildcard testing/*.c testing/*/*.c)) \
-	$(seams:%=build/seams/%.o) \
+	$(seams:%=build/seams/%.o) build/trimming.o \
 	$(filter-out $(seams:%=build/%.o),$(filter build/machine/%,$(objects)))
 
 .PHONY: all install clean FORCE
@@ -59,6 +59,10 @@ compile = $(CC) $(CPPFLAGS) $(CFLAGS) $(if $(filter machine/% testing/%,$<),,-fv
 	-ffunction-sections -fdata-sections -MMD -MP -c -o $@ $<
 
 build/%.o: %.c
+	@mkdir -p $(@D)
+	$(compile)
+
+build/trimming.o: ../../kmod/core/trimming/rules.c
 	@mkdir -p $(@D)
 	$(compile)
 

@@ -1,30 +1,46 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Retain: what kmod/engine/retain.c asks for makes room. */
+/* The rules of automatic trimming, in kmod/core/trimming/rules.c. */
 #include "disk.h"
-#include "retain_group.h"
 
-#define paxos_others_commit(view)		((view)->peer[B].commit)
+static struct paxos_trimming rules;
+static struct paxos_trimming_input *const in = &rules.in;
+static u64 now_us;
 
-/* A test can pretend that this many eighths of the space for values are used. */
-static u32 eighths_used;
-
-static bool journal_uses(const struct paxos_journal *journal, u32 eighths)
+/* End the last step, and return the slot of the next; 0: there is none. */
+static u64 next_step(void)
 {
-	return eighths_used >= eighths || paxos_journal_uses(journal, eighths);
+	paxos_trimming_end(&rules, PAXOS_TRIMMING_DONE, now_us);
+	return paxos_trimming_next(&rules, now_us) ? rules.step.through : 0;
 }
 
-#define paxos_journal_uses journal_uses
-#define paxos_journal_fullness(journal) (eighths_used * 1000 / 8)
-
-/* Most tests give their group no log. */
-static u64 kept_table(const struct paxos_log *log, u64 slot)
+static void use_eighths(u32 eighths)
 {
-	return log ? paxos_log_kept_table(log, slot) : 0;
+	in->fullness = eighths * 1000 / 8;
 }
 
-#define paxos_log_kept_table kept_table
+/* Retain 1000, an empty journal, and 5000 delivered slots. */
+static void new_group(void)
+{
+	rules = (struct paxos_trimming) {};
+	*in = (struct paxos_trimming_input) {
+		.retain = 1000, .heartbeat_ms = 100, .election_ms = 1000, .claim = PAXOS_UNBOUNDED,
+		.commit = 5000, .durable = 5000, .delivered = 5000,
+	};
+}
 
-#include "../../../kmod/engine/retain.c"
+/* Take the view and the journal of node A. */
+static void look(struct lab *lab)
+{
+	static struct paxos_view view;
+
+	new_group();
+	paxos_replica_view(lab->node[A].replica, &view);
+	paxos_trimming_view(in, &view);
+	in->fullness = paxos_journal_fullness(disks[A].journal);
+	in->trim_due = paxos_journal_trim_due(disks[A].journal);
+	in->low = paxos_journal_low(disks[A].journal);
+	in->kept_table = paxos_log_kept_table(disks[A].log, paxos_trimming_half(in));
+}
 
 /* Eight slots are chosen, and elections have filled the rest. */
 static struct lab *fill(struct kunit *test)
@@ -44,19 +60,13 @@ static struct lab *fill(struct kunit *test)
 static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *test)
 {
 	struct lab *lab = fill(test);
-	struct paxos_group group = {
-		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
-		.viewed = true, .retain.slots = 1000,
-	};
-	const struct paxos_view *view = &group.published.view;
 	u64 through;
 
-	paxos_replica_view(lab->node[A].replica, &group.published.view);
-	paxos_retain_poll(&group);
-	through = group.retain.request.through;
+	look(lab);
+	through = next_step();
 	KUNIT_ASSERT_TRUE(test, through);
-	KUNIT_ASSERT_TRUE(test, paxos_journal_trim_worthwhile(group.journal, through,
-							      through == view->durable));
+	KUNIT_ASSERT_TRUE(test, paxos_journal_trim_worthwhile(disks[A].journal, through,
+							      through == in->durable));
 	disk_trim(lab, A, through);
 	voter_write(lab);
 	KUNIT_EXPECT_TRUE(test, voter_barrier(lab));
@@ -65,326 +75,276 @@ static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *te
 static void a_trim_for_space_ends_at_a_kept_table_near_the_middle(struct kunit *test)
 {
 	struct lab *lab = bulk_start(test, 1, PAXOS_VALUE_MAX);
-	struct paxos_group group = {
-		.lock.held = true, .journal = disks[A].journal, .log = disks[A].log,
-		.phase = PAXOS_PHASE_RUNNING, .viewed = true, .retain.slots = 1000000,
-	};
 	u64 kept;
 
-	while (!paxos_log_kept_table(group.log, U64_MAX))
+	while (!paxos_log_kept_table(disks[A].log, U64_MAX))
 		bulk_write(lab, 1, true);
-	kept = paxos_log_kept_table(group.log, U64_MAX);
+	kept = paxos_log_kept_table(disks[A].log, U64_MAX);
 	while (bulk.sent < 2 * kept + 10)
 		bulk_write(lab, 1, true);
-	paxos_replica_view(lab->node[A].replica, &group.published.view);
-	paxos_retain_poll(&group);
-	KUNIT_EXPECT_EQ(test, group.retain.request.through, kept);
+	look(lab);
+	in->retain = 1000000;
+	KUNIT_EXPECT_EQ(test, next_step(), kept);
 }
 
 static void a_tie_breaker_with_a_low_journal_asks_for_everything(struct kunit *test)
 {
-	struct lab *lab = fill(test);
-	struct paxos_group group = {
-		.journal = disks[A].journal, .retain.saved = { .servers = 1, .slot = { 4 } },
-	};
-
-	paxos_replica_view(lab->node[A].replica, &group.published.view);
-	KUNIT_ASSERT_FALSE(test, paxos_journal_trim_worthwhile(group.journal, 4, false));
-	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(&group), 8);
-	group.retain.saved.slot[0] = 8;
-	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(&group), 0);
+	look(fill(test));
+	in->saved = (struct paxos_saved) { .servers = 1, .slot = { 4 } };
+	KUNIT_ASSERT_FALSE(test, paxos_journal_trim_worthwhile(disks[A].journal, 4, false));
+	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 8);
+	in->saved.slot[0] = 8;
+	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 0);
 }
 
-/* Retain 1000, an empty journal, and a view in which 5000 slots are delivered. */
-static struct paxos_group *new_group(struct kunit *test)
+static void fall_behind(void)
 {
-	static struct paxos_group group;
-
-	lab_start(test, 3, paxos_bit(A));
-	eighths_used = 0;
-	group = (struct paxos_group) {
-		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
-		.viewed = true, .retain.slots = 1000, .election_ms = 1000,
-		.published.view = { .commit = 5000, .durable = 5000, .delivered = 5000 },
-	};
-	return &group;
-}
-
-/* Complete the last request, and return the slot of the next; 0: there is none. */
-static u64 next_request(struct paxos_group *group)
-{
-	retain_done(&group->retain.request);
-	paxos_retain_poll(group);
-	return group->retain.in_flight ? group->retain.request.through : 0;
-}
-
-static void fall_behind(struct paxos_view *view)
-{
-	view->state = PAXOS_STATE_SNAPSHOT_NEEDED;
-	view->trim = 4000;
-	view->snapshot = 9000;
-	view->peer[B].commit = 10000;
+	in->state = PAXOS_STATE_SNAPSHOT_NEEDED;
+	in->trim = 4000;
+	in->snapshot = 9000;
+	in->others_commit = 10000;
 }
 
 static void a_claim_that_barely_moves_causes_no_trim(struct kunit *test)
 {
-	struct paxos_super_claim claim = { "app", cpu_to_le64(10) };
-	struct paxos_group *group = new_group(test);
-
-	group->claims.lowest = &claim;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	KUNIT_EXPECT_TRUE(test, paxos_retain_blocker(group) == &claim);
-	claim.slot = cpu_to_le64(2000);
-	KUNIT_EXPECT_EQ(test, next_request(group), 2000);
-	KUNIT_EXPECT_FALSE(test, paxos_retain_blocker(group));
+	new_group();
+	in->claim = 10;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_CLAIM);
+	in->claim = 2000;
+	KUNIT_EXPECT_EQ(test, next_step(), 2000);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_NONE);
 }
 
 static void a_huge_retain_does_not_overflow(struct kunit *test)
 {
-	struct paxos_group *group = new_group(test);
-
-	group->retain.slots = U64_MAX / 9 * 8 + 8;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	new_group();
+	in->retain = U64_MAX / 9 * 8 + 8;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
 }
 
 static void an_exclusive_group_ignores_a_trim_that_a_peer_requests(struct kunit *test)
 {
-	struct paxos_group *group = new_group(test);
-
-	group->retain.slots = 0;
-	group->published.view.trim_requested = 4000;
-	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
-	group->exclusive = true;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	new_group();
+	in->retain = 0;
+	in->trim_requested = 4000;
+	KUNIT_EXPECT_EQ(test, next_step(), 4000);
+	in->exclusive = true;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
 }
 
 static void an_exclusive_group_follows_its_checkpoints(struct kunit *test)
 {
-	struct paxos_group *group = new_group(test);
-
-	group->exclusive = true;
-	group->link.trim = 300;
-	KUNIT_EXPECT_EQ(test, next_request(group), 300);
-	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_TRIM);
-	group->published.view.trim = 300;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	group->link.skip = 9000;
-	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
-	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_INSTALLED);
+	new_group();
+	in->exclusive = true;
+	in->machine_trim = 300;
+	KUNIT_EXPECT_EQ(test, next_step(), 300);
+	KUNIT_EXPECT_FALSE(test, rules.step.skip);
+	in->trim = 300;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	in->machine_skip = 9000;
+	KUNIT_EXPECT_EQ(test, next_step(), 9000);
+	KUNIT_EXPECT_TRUE(test, rules.step.skip);
 }
 
 static void repeated_skips_approach_the_end_but_pass_no_claim(struct kunit *test)
 {
-	struct paxos_super_claim claim = { "app", cpu_to_le64(9800) };
-	struct paxos_group *group = new_group(test);
-
-	fall_behind(&group->published.view);
-	group->claims.lowest = &claim;
-	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
-	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_INSTALLED);
-	KUNIT_EXPECT_EQ(test, next_request(group), 9500);
-	KUNIT_EXPECT_EQ(test, next_request(group), 9750);
-	KUNIT_EXPECT_EQ(test, next_request(group), 9800);
-	group->now_us += 60 * USEC_PER_SEC;
-	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
-	claim.slot = cpu_to_le64(8999);
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	new_group();
+	fall_behind();
+	in->claim = 9800;
+	KUNIT_EXPECT_EQ(test, next_step(), 9000);
+	KUNIT_EXPECT_TRUE(test, rules.step.skip);
+	KUNIT_EXPECT_EQ(test, next_step(), 9500);
+	KUNIT_EXPECT_EQ(test, next_step(), 9750);
+	KUNIT_EXPECT_EQ(test, next_step(), 9800);
+	now_us += 60 * USEC_PER_SEC;
+	KUNIT_EXPECT_EQ(test, next_step(), 9000);
+	in->claim = 8999;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
 }
 
 static void after_catching_up_the_next_skip_is_minimal(struct kunit *test)
 {
-	struct paxos_group *group = new_group(test);
-	struct paxos_view *view = &group->published.view;
-
-	fall_behind(view);
-	KUNIT_ASSERT_EQ(test, next_request(group), 9000);
-	view->state = PAXOS_STATE_OK;
-	view->peer[B].commit = view->commit;
-	KUNIT_ASSERT_EQ(test, next_request(group), 0);
-	fall_behind(view);
-	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
+	new_group();
+	fall_behind();
+	KUNIT_ASSERT_EQ(test, next_step(), 9000);
+	in->state = PAXOS_STATE_OK;
+	in->others_commit = in->commit;
+	KUNIT_ASSERT_EQ(test, next_step(), 0);
+	fall_behind();
+	KUNIT_EXPECT_EQ(test, next_step(), 9000);
 }
 
-static void only_a_request_past_the_slot_is_cancelled(struct kunit *test)
+static void a_failed_step_delays_the_next(struct kunit *test)
 {
-	struct paxos_group *group = new_group(test);
-
-	fall_behind(&group->published.view);
-	KUNIT_ASSERT_EQ(test, next_request(group), 9000);
-	KUNIT_EXPECT_FALSE(test, paxos_retain_cancel(group, 9000));
-	KUNIT_EXPECT_FALSE(test, group->retain.request.abandoned);
-	KUNIT_EXPECT_TRUE(test, paxos_retain_cancel(group, 8999));
-	KUNIT_EXPECT_TRUE(test, group->retain.request.abandoned);
+	new_group();
+	KUNIT_ASSERT_EQ(test, next_step(), 4000);
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_ready(&rules, 5));
+	KUNIT_EXPECT_TRUE(test, paxos_trimming_frees_space(&rules, 5));
+	paxos_trimming_end(&rules, PAXOS_TRIMMING_DONE, 5);
+	KUNIT_EXPECT_TRUE(test, paxos_trimming_frees_space(&rules, 1000004));
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_frees_space(&rules, 1000005));
+	paxos_trimming_end(&rules, PAXOS_TRIMMING_FAILED, 5);
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_frees_space(&rules, 5));
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_ready(&rules, 1000004));
+	paxos_trimming_end(&rules, PAXOS_TRIMMING_AGAIN, 5);
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_ready(&rules, 100004));
+	KUNIT_EXPECT_TRUE(test, paxos_trimming_ready(&rules, 100005));
 }
 
 /* A node without retain and without an application, whose two servers have saved these slots. */
-static struct paxos_group *new_tie_breaker(struct kunit *test, u64 slow, u64 fast)
+static void new_tie_breaker(u64 slow, u64 fast)
 {
-	struct paxos_group *group = new_group(test);
-
-	group->retain.slots = 0;
-	group->retain.saved = (struct paxos_saved) { .servers = 2, .slot = { fast, slow } };
-	return group;
+	new_group();
+	in->retain = 0;
+	in->saved = (struct paxos_saved) { .servers = 2, .slot = { fast, slow } };
 }
 
 static void a_tie_breaker_trims_for_space_and_spares_the_slower_server(struct kunit *test)
 {
-	struct paxos_group *group = new_tie_breaker(test, 1000, 2000);
-	u64 *slot = group->retain.saved.slot, saved;
+	u64 *slot = in->saved.slot;
 
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	eighths_used = 6;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
+	new_tie_breaker(1000, 2000);
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	use_eighths(6);
+	KUNIT_EXPECT_EQ(test, next_step(), 1000);
 	slot[1] = 10;
-	KUNIT_EXPECT_EQ(test, next_request(group), 2000);
-	KUNIT_EXPECT_FALSE(test, paxos_retain_unsaved(group, &saved));
+	KUNIT_EXPECT_EQ(test, next_step(), 2000);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_NONE);
 	slot[0] = 5000;
-	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
+	KUNIT_EXPECT_EQ(test, next_step(), 2500);
 	slot[0] = 20;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	KUNIT_EXPECT_TRUE(test, paxos_retain_unsaved(group, &saved));
-	KUNIT_EXPECT_EQ(test, saved, 20);
-	group->retain.saved.servers = 0;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	KUNIT_EXPECT_FALSE(test, paxos_retain_unsaved(group, &saved));
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_UNSAVED);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_saved(in), 20);
+	in->saved.servers = 0;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_NONE);
 }
 
 static void a_tie_breaker_respects_its_own_claims(struct kunit *test)
 {
-	struct paxos_super_claim claim = { "app", cpu_to_le64(700) };
-	struct paxos_group *group = new_tie_breaker(test, 1000, 2000);
-
-	eighths_used = 6;
-	group->claims.lowest = &claim;
-	KUNIT_EXPECT_EQ(test, next_request(group), 700);
+	new_tie_breaker(1000, 2000);
+	use_eighths(6);
+	in->claim = 700;
+	KUNIT_EXPECT_EQ(test, next_step(), 700);
 }
 
 static void retain_and_a_requested_trim_keep_what_is_not_saved(struct kunit *test)
 {
-	struct paxos_group *group = new_tie_breaker(test, 1500, 3000);
-
-	group->published.view.trim_requested = 4500;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
-	group->published.view.trim_requested = 0;
-	group->retain.slots = 1000;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
-	group->retain.saved = (struct paxos_saved) { .unknown = true };
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	group->retain.saved.unknown = false;
-	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
+	new_tie_breaker(1500, 3000);
+	in->trim_requested = 4500;
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	in->trim_requested = 0;
+	in->retain = 1000;
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	in->saved = (struct paxos_saved) { .unknown = true };
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	in->saved.unknown = false;
+	KUNIT_EXPECT_EQ(test, next_step(), 4000);
 }
 
 static void only_a_node_that_never_leads_skips_to_a_saved_slot(struct kunit *test)
 {
-	struct paxos_group *group = new_tie_breaker(test, 0, 9200);
-
-	fall_behind(&group->published.view);
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	group->leadership.never = true;
-	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
-	KUNIT_EXPECT_EQ(test, next_request(group), 9200);
-	group->retain.saved.slot[0] = 8999;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	group->retain.saved.servers = 0;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	new_tie_breaker(0, 9200);
+	fall_behind();
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	in->never_leads = true;
+	KUNIT_EXPECT_EQ(test, next_step(), 9000);
+	KUNIT_EXPECT_EQ(test, next_step(), 9200);
+	in->saved.slot[0] = 8999;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	in->saved.servers = 0;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
 }
 
 /* Server B has saved everything.  Server C is down, and its log ends at @slot. */
-static struct paxos_group *with_absent_server(struct kunit *test, u64 slot)
+static void with_absent_server(u64 slot)
 {
-	struct paxos_group *group = new_tie_breaker(test, 0, 5000);
-	struct paxos_view *view = &group->published.view;
-
-	group->retain.saved.serving = paxos_bit(B) | paxos_bit(C);
-	view->peers = 3;
-	view->voter = true;
-	view->peer[B] = (struct paxos_peer_view) { .member = true, .voter = true, .durable = 5000 };
-	view->peer[C] = (struct paxos_peer_view) { .member = true, .voter = true, .durable = slot };
-	return group;
+	new_tie_breaker(0, 5000);
+	in->saved.serving = paxos_bit(B) | paxos_bit(C);
+	in->peers = 3;
+	in->voter = true;
+	in->peer[B] = (struct paxos_trimming_peer) { true, true, .durable = 5000 };
+	in->peer[C] = (struct paxos_trimming_peer) { true, true, .durable = slot };
 }
 
 static void the_second_copy_is_given_up_late_and_in_small_steps(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 1000);
-	struct paxos_view *view = &group->published.view;
-
-	eighths_used = 6;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
-	view->trim = 1000;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 0);
-	eighths_used = 7;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1501);
-	view->trim = 1501;
-	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 501);
-	view->peer[C].can_vote = true;
-	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 0);
-	view->peer[C].member = false;
-	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 1501);
+	with_absent_server(1000);
+	use_eighths(6);
+	KUNIT_EXPECT_EQ(test, next_step(), 1000);
+	in->trim = 1000;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_single_copy(in), 0);
+	use_eighths(7);
+	KUNIT_EXPECT_EQ(test, next_step(), 1501);
+	in->trim = 1501;
+	KUNIT_EXPECT_EQ(test, paxos_trimming_single_copy(in), 501);
+	in->peer[C].can_vote = true;
+	KUNIT_EXPECT_EQ(test, paxos_trimming_single_copy(in), 0);
+	in->peer[C].member = false;
+	KUNIT_EXPECT_EQ(test, paxos_trimming_single_copy(in), 1501);
 }
 
 static void a_setting_keeps_the_second_copy_in_a_full_journal(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 0);
-
-	group->retain.keep_copy = true;
-	eighths_used = 8;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	KUNIT_EXPECT_TRUE(test, paxos_retain_keeps_copy(group));
-	group->published.view.peer[C].member = false;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	group->published.view.peer[C] = group->published.view.peer[B];
-	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
-	KUNIT_EXPECT_FALSE(test, paxos_retain_keeps_copy(group));
+	with_absent_server(0);
+	in->keep_copy = true;
+	use_eighths(8);
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_SECOND_COPY);
+	in->peer[C].member = false;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	in->peer[C] = in->peer[B];
+	KUNIT_EXPECT_EQ(test, next_step(), 2500);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_NONE);
 }
 
 static void kept_copies_are_reported_from_a_quarter_of_the_space(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 2501);
-	struct paxos_view *view = &group->published.view;
-
-	group->retain.keep_copy = true;
-	eighths_used = 4;
-	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
-	view->peer[C].durable = 2500;
-	KUNIT_EXPECT_TRUE(test, paxos_retain_copies_pile_up(group));
-	view->trim = 4000;
-	eighths_used = 1;
-	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
-	eighths_used = 2;
-	KUNIT_EXPECT_TRUE(test, paxos_retain_copies_pile_up(group));
-	view->peer[C].can_vote = true;
-	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
-	view->peer[C].can_vote = false;
-	group->retain.keep_copy = false;
-	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
+	with_absent_server(2501);
+	in->keep_copy = true;
+	use_eighths(4);
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_copies_pile_up(in));
+	in->peer[C].durable = 2500;
+	KUNIT_EXPECT_TRUE(test, paxos_trimming_copies_pile_up(in));
+	in->trim = 4000;
+	use_eighths(1);
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_copies_pile_up(in));
+	use_eighths(2);
+	KUNIT_EXPECT_TRUE(test, paxos_trimming_copies_pile_up(in));
+	in->peer[C].can_vote = true;
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_copies_pile_up(in));
+	in->peer[C].can_vote = false;
+	in->keep_copy = false;
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_copies_pile_up(in));
 }
 
 static void a_learner_gives_up_the_second_copy(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 0);
-
-	group->retain.keep_copy = true;
-	group->published.view.voter = false;
-	eighths_used = 7;
-	KUNIT_EXPECT_EQ(test, next_request(group), 626);
-	KUNIT_EXPECT_FALSE(test, paxos_retain_keeps_copy(group));
+	with_absent_server(0);
+	in->keep_copy = true;
+	in->voter = false;
+	use_eighths(7);
+	KUNIT_EXPECT_EQ(test, next_step(), 626);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_NONE);
 }
 
 static void a_fixed_leader_of_a_raw_log_stops_no_trim(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 5000);
-	struct paxos_view *view = &group->published.view;
-
-	group->retain = (struct paxos_retain) { .slots = 1000, .keep_copy = true };
-	group->leadership.never = true;
-	view->peer[C].never_leads = true;
-	view->voters = 3;
-	eighths_used = 4;
-	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
-	KUNIT_EXPECT_FALSE(test, paxos_retain_copies_pile_up(group));
-	view->voters = 2;
-	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	with_absent_server(5000);
+	in->saved = (struct paxos_saved) {};
+	in->retain = 1000;
+	in->keep_copy = true;
+	in->never_leads = true;
+	in->peer[C].never_leads = true;
+	in->voters = 3;
+	use_eighths(4);
+	KUNIT_EXPECT_EQ(test, next_step(), 4000);
+	KUNIT_EXPECT_FALSE(test, paxos_trimming_copies_pile_up(in));
+	in->voters = 2;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
 }
 
 static void the_copies_outnumber_the_tolerated_failures(struct kunit *test)
@@ -394,79 +354,72 @@ static void the_copies_outnumber_the_tolerated_failures(struct kunit *test)
 		{ 3, 2, 1500 }, { 4, 3, 1600 }, { 5, 4, 1500 }, { 6, 5, 1500 }, { 7, 6, 1400 },
 		{ 5, 2, 1500 }, { 7, 3, 1500 }, { 5, 1, 0 },
 	};
-	struct paxos_group *group = with_absent_server(test, 0);
-	struct paxos_view *view = &group->published.view;
 	u32 i;
 
-	group->retain.keep_copy = true;
-	eighths_used = 8;
+	with_absent_server(0);
+	in->keep_copy = true;
+	use_eighths(8);
 	for (i = 0; i < ARRAY_SIZE(durable); i++) {
-		view->peer[B + i] = view->peer[B];
-		view->peer[B + i].durable = durable[i];
-		view->peer[B + i].heard = true;
+		in->peer[B + i] = in->peer[B];
+		in->peer[B + i].durable = durable[i];
+		in->peer[B + i].heard = true;
 	}
 	for (i = 0; i < ARRAY_SIZE(shapes); i++) {
-		view->voters = shapes[i].voters;
-		view->peers = 1 + shapes[i].servers;
-		view->trim = 0;
-		KUNIT_EXPECT_EQ(test, next_request(group), shapes[i].bound);
-		view->trim = 2000;
-		KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 2000 - shapes[i].bound);
+		in->voters = shapes[i].voters;
+		in->peers = 1 + shapes[i].servers;
+		in->trim = 0;
+		KUNIT_EXPECT_EQ(test, next_step(), shapes[i].bound);
+		in->trim = 2000;
+		KUNIT_EXPECT_EQ(test, paxos_trimming_single_copy(in), 2000 - shapes[i].bound);
 	}
 }
 
 static void a_live_server_counts_only_for_what_it_has_written(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 1000);
-
-	eighths_used = 6;
-	group->published.view.peer[C].can_vote = true;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
-	group->published.view.peer[B].member = false;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
+	with_absent_server(1000);
+	use_eighths(6);
+	in->peer[C].can_vote = true;
+	KUNIT_EXPECT_EQ(test, next_step(), 1000);
+	in->peer[B].member = false;
+	KUNIT_EXPECT_EQ(test, next_step(), 1000);
 }
 
 static void a_voter_of_unknown_role_is_not_a_copy(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 1500);
-	struct paxos_view *view = &group->published.view;
-
-	eighths_used = 6;
-	view->voters = 4;
-	view->peer[view->peers++] = view->peer[B];
-	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
-	view->peer[3].heard = true;
-	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
+	with_absent_server(1500);
+	use_eighths(6);
+	in->voters = 4;
+	in->peer[in->peers++] = in->peer[B];
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	in->peer[3].heard = true;
+	KUNIT_EXPECT_EQ(test, next_step(), 2500);
 }
 
 static void a_raw_log_keeps_its_second_copy_too(struct kunit *test)
 {
-	struct paxos_group *group = with_absent_server(test, 1500);
-	struct paxos_view *view = &group->published.view;
-
-	group->retain.saved = (struct paxos_saved) {};
-	view->trim_requested = 4500;
-	KUNIT_EXPECT_EQ(test, next_request(group), 4500);
-	group->leadership.never = true;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
-	view->trim_requested = 0;
-	group->retain.slots = 1000;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
-	view->peer[view->peers++] = view->peer[B];
-	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
-	view->peer[3].never_leads = true;
-	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	with_absent_server(1500);
+	in->saved = (struct paxos_saved) {};
+	in->trim_requested = 4500;
+	KUNIT_EXPECT_EQ(test, next_step(), 4500);
+	in->never_leads = true;
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	in->trim_requested = 0;
+	in->retain = 1000;
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	in->peer[in->peers++] = in->peer[B];
+	KUNIT_EXPECT_EQ(test, next_step(), 4000);
+	in->peer[3].never_leads = true;
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
 }
 
 static void a_half_full_tie_breaker_asks_for_a_save(struct kunit *test)
 {
-	struct paxos_group *group = new_tie_breaker(test, 0, 100);
-
-	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
-	eighths_used = 4;
-	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 2500);
-	group->retain.saved.slot[0] = 2500;
-	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
+	new_tie_breaker(0, 100);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 0);
+	use_eighths(4);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 2500);
+	in->saved.slot[0] = 2500;
+	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 0);
 }
 
 static void claims_can_be_written_when_the_reserve_is_exhausted(struct kunit *test)
@@ -507,7 +460,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_exclusive_group_follows_its_checkpoints),
 	KUNIT_CASE(repeated_skips_approach_the_end_but_pass_no_claim),
 	KUNIT_CASE(after_catching_up_the_next_skip_is_minimal),
-	KUNIT_CASE(only_a_request_past_the_slot_is_cancelled),
+	KUNIT_CASE(a_failed_step_delays_the_next),
 	KUNIT_CASE(a_tie_breaker_trims_for_space_and_spares_the_slower_server),
 	KUNIT_CASE(a_tie_breaker_respects_its_own_claims),
 	KUNIT_CASE(retain_and_a_requested_trim_keep_what_is_not_saved),

@@ -134,14 +134,12 @@ static void ask_room(struct lab *lab, u8 which)
 {
 	struct paxos_journal *journal = disks[which].journal;
 	struct paxos_effects *fx = lab->node[which].fx;
+	struct paxos_usage usage;
 
 	paxos_log_offer_table(disks[which].log, paxos_replica_table(lab->node[which].replica),
 			      paxos_journal_position(journal));
-	fx->journal_used = paxos_journal_used(journal) * 1000 / paxos_journal_size(journal);
-	fx->journal_filling = paxos_journal_filling(journal);
-	fx->journal_full = paxos_journal_full(journal);
-	fx->journal_low = paxos_journal_low(journal);
-	fx->journal_scarce = fx->journal_filling;
+	paxos_journal_usage(journal, &usage);
+	paxos_trimming_effects(fx, &usage, false);
 	fx->journal_renew_due = paxos_journal_renew_due(journal);
 }
 

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /*
- * Claims, the applications' reports, and automatic trimming, as in kmod/engine/reports.c and
- * retain.c.  Unlike in the kernel, a node knows its peers' claims and reports at once.
+ * Claims, the applications' reports, and the input of the module's rules for automatic trimming.
+ * Unlike in the kernel, a node knows its peers' claims and reports at once.
  */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
+#include <paxos/application.h>
+
 #include "group.h"
 
 #define APPLICATION	"libpaxos"
-#define TRIM_FRACTION	8	/* of the slots: the least that is worth a trim */
 
 static int find_claim(const struct node *node, const char *name)
 {
@@ -74,70 +75,62 @@ static unsigned int list_claims(const struct node *node, struct ipc_claim *list,
 	return unclaimed;
 }
 
-/* The slots that the peers' applications have saved.  None if the node has an application. */
-static unsigned int list_saved(const struct node *node, uint64_t saved[NODES_MAX])
+static void add_peer(const struct node *node, const struct node *peer,
+		     struct paxos_trimming_input *in)
 {
-	unsigned int count = 0;
+	int claim = find_claim(peer, APPLICATION);
+	uint64_t slot = claim < 0 ? 0 : peer->claim[claim].slot;
+	unsigned int i = in->peers++;
 
-	if (find_claim(node, APPLICATION) >= 0)
-		return 0;
-	for (const struct node *peer = group.node; is_node(peer); peer++) {
-		int i = find_claim(peer, APPLICATION);
-		uint64_t slot = i < 0 ? 0 : peer->claim[i].slot;
-
-		/* A claim that the log does not continue stands for no state. */
-		if (i >= 0)
-			saved[count++] = slot >= peer->trim && slot <= peer->delivered ? slot : 0;
+	in->peer[i] = (struct paxos_trimming_peer) {
+		.member = true, .voter = true, .heard = true, .never_leads = peer->never_leads,
+		.can_vote = node_reaches(node, peer) && !peer->snapshot, .durable = peer->durable,
+	};
+	if (node_reaches(node, peer))
+		in->others_commit = larger(in->others_commit, peer->delivered);
+	if (in->saved.own)
+		return;
+	if (claim < 0) {
+		in->saved.blank |= 1u << i;
+		return;
 	}
-	return count;
+	if (!paxos_claim_has_state(APPLICATION, slot, peer->trim) || slot > peer->delivered)
+		slot = 0;
+	in->saved.serving |= 1u << i;
+	in->saved.slot[in->saved.servers++] = slot;
 }
 
-/* The lowest saved slot from @least on, or else the highest.  UINT64_MAX: there is no server. */
-static uint64_t saved_from(const struct node *node, uint64_t least)
+static void look(const struct node *node, struct paxos_trimming_input *in)
 {
-	uint64_t saved[NODES_MAX], lowest = UINT64_MAX, highest = 0;
-	unsigned int count = list_saved(node, saved);
+	uint64_t used = group.log[node->delivered].end - group.log[node->trim].end;
 
-	for (unsigned int i = 0; i < count; i++) {
-		highest = larger(highest, saved[i]);
-		if (saved[i] >= least)
-			lowest = smaller(lowest, saved[i]);
-	}
-	return count ? smaller(lowest, highest) : UINT64_MAX;
+	*in = (struct paxos_trimming_input) {
+		.retain = group.retain, .keep_copy = true, .never_leads = node->never_leads,
+		.election_ms = PAXOS_ELECTION_DEFAULT_MS,
+		.state = node->snapshot ? PAXOS_STATE_SNAPSHOT_NEEDED : PAXOS_STATE_OK,
+		.voters = group.nodes, .voter = true,
+		.trim = node->trim, .commit = node->delivered, .durable = node->durable,
+		.delivered = node->delivered, .snapshot = node->snapshot,
+		.fullness = used * 1000 / group.capacity, .trim_due = used * 3 / 2 > group.capacity,
+		.claim = PAXOS_UNBOUNDED, .saved.own = find_claim(node, APPLICATION) >= 0,
+	};
+	for (unsigned int i = 0; i < node->claims; i++)
+		in->claim = smaller(in->claim, node->claim[i].slot);
+	for (const struct node *peer = group.node; is_node(peer); peer++)
+		if (peer != node)
+			add_peer(node, peer, in);
 }
 
-static uint64_t least_useful_trim(const struct node *node)
-{
-	return node->trim + (node->delivered - node->trim) / TRIM_FRACTION;
-}
-
-static uint64_t older_half(const struct node *node)
-{
-	return node->trim + (node->delivered - node->trim + 1) / 2;
-}
-
-static bool uses(const struct node *node, unsigned int quarters)
-{
-	return group.log[node->delivered].end - group.log[node->trim].end >=
-	       group.capacity / 4 * quarters;
-}
-
-/* A node without an application follows its slowest peer for as long as it has the space. */
+/* Each step takes effect at once, except that a trim stops at the durable slots. */
 void node_trim_automatically(struct node *node)
 {
-	uint64_t least = uses(node, 3) ? least_useful_trim(node) + 1 : 0;
-	uint64_t limit = saved_from(node, node->snapshot ? UINT64_MAX : least);
-	bool has_servers = limit != UINT64_MAX;
+	const struct paxos_trimming_step *step = &node->trimming.step;
 
-	for (unsigned int i = 0; i < node->claims; i++)
-		limit = smaller(limit, node->claim[i].slot);
-	if ((group.retain || (has_servers && node->never_leads)) && node->snapshot &&
-	    node->snapshot <= limit)
-		node_trim(node, node->snapshot);
-	else if (group.retain && node->durable > node->trim + 2 * group.retain)
-		node_trim(node, smaller(limit, node->durable - group.retain));
-	else if (has_servers && uses(node, 3) && limit >= least_useful_trim(node))
-		node_trim(node, smaller(smaller(limit, older_half(node)), node->durable));
+	look(node, &node->trimming.in);
+	if (!paxos_trimming_next(&node->trimming, time_us))
+		return;
+	node_trim(node, step->skip ? step->through : smaller(step->through, node->durable));
+	paxos_trimming_end(&node->trimming, PAXOS_TRIMMING_DONE, time_us);
 }
 
 void claims_status(const struct node *node, struct ipc_status *status)
@@ -153,8 +146,7 @@ void claims_peer_status(const struct node *peer, struct ipc_peer *status)
 {
 	status->reports = true;
 	status->trim = peer->trim;
-	if (uses(peer, 2) && saved_from(peer, UINT64_MAX) <= least_useful_trim(peer))
-		status->wanted = older_half(peer);
+	status->wanted = paxos_trimming_wanted(&peer->trimming.in);
 	status->unclaimed = list_claims(peer, status->claim, PAXOS_PEER_CLAIMS_MAX,
 					&status->claims);
 }

@@ -9,6 +9,7 @@
 #ifndef MODEL_GROUP_H
 #define MODEL_GROUP_H
 
+#include "../../../../kmod/core/trimming/rules.h"
 #include "../../log/link.h"
 #include "embedder.h"
 
@@ -49,6 +50,7 @@ struct node {
 	struct ipc_claim claim[PAXOS_CLAIMS_MAX];
 	struct ipc_claim report;	/* of libpaxos, with or without its claim */
 	uint64_t reported_us;
+	struct paxos_trimming trimming;
 	struct link *listener;
 };
 
