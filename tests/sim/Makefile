@@ -22,7 +22,7 @@ KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../ku
 	 $(addprefix tests/kunit/,fixture script archive user/main)
 SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/recover/,survey merge rescue) \
 	   userspace/paxosctl/inspect/reader
-SHAPES := $(addprefix tests/sim/shapes/,retain run)
+SHAPES := $(addprefix tests/sim/shapes/,run trims)
 DRIVER := tests/sim/machine/driver $(MACHINE)
 MACHINE_SIM := $(addprefix tests/sim/machine/,application run) $(DRIVER)
 LOCK := kmod/lock/entry kmod/lock/machine
@@ -79,9 +79,8 @@ unchanged = $(filter-out %/$(CHANGED:.c=.o),$(filter %.o %.a,$^))
 mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM) $(DRIVER)) build/sim.o build/core.a
 	$(CC) -w -s $(LOCK_SIZES) -o $(MUTANT) $(TREE)/$(CHANGED) $(unchanged) $(LDLIBS)
 
-mutant-sim-shapes: sim-shapes $(call plain,tests/sim/shapes/run) build/sim.o build/core.a
-	$(CC) -w -s -Ibuild/include -o $(MUTANT) $(TREE)/tests/sim/shapes/retain.c \
-		$(addprefix $(TREE)/,$(filter kmod/core/%,$(CHANGED))) $(unchanged) $(LDLIBS)
+mutant-sim-shapes: sim-shapes $(call plain,$(SHAPES)) build/sim.o build/core.a
+	$(CC) -w -s -O2 -o $(MUTANT) $(TREE)/$(CHANGED) $(unchanged) $(LDLIBS)
 
 mutant-unit-locks: unit-locks $(call sanitized,$(LOCK_UNIT))
 	$(CC) -w -c -o $(MUTANT).o $(TREE)/$(CHANGED)
@@ -94,12 +93,6 @@ $(call plain,$(LOCK_SIM)): FLAGS += $(LOCK_SIZES)
 $(call plain,$(SALVAGE)): FLAGS += -D_GNU_SOURCE -I../../include -I../../include/uapi \
 	$(shell pkg-config --cflags libnl-genl-3.0)
 $(call sanitized,$(SIM) $(SEAL)): DEFINES := -I../kunit/user -DSIM_SANITIZED
-
-$(call plain,tests/sim/shapes/retain): FLAGS += -Ibuild/include
-$(call plain,tests/sim/shapes/retain): | build/include/linux/ktime.h
-
-build/include/linux/ktime.h:
-	@mkdir -p $(@D) && touch $@
 
 build/plain/%.o: ../../%.c
 	@mkdir -p $(@D)

@@ -412,8 +412,8 @@ static void end_run(void)
 	for (i = 0; i < NODES_MAX; i++)
 		host_detach(&cluster.host[i]);
 	memset(&cluster, 0, sizeof(cluster));
-	lock_counts[COUNT_TRIMS] += drivers.trims;
-	lock_counts[COUNT_INSTALLS] += drivers.skips;
+	lock_counts[COUNT_TRIMS] = trimmer_trims;
+	lock_counts[COUNT_INSTALLS] = trimmer_skips;
 	drivers_exit();
 	check_exit();
 }

@@ -276,8 +276,8 @@ void users_begin(struct sim *sim)
 
 void users_exit(void)
 {
-	totals.trims += drivers.trims;
-	totals.skips += drivers.skips;
+	totals.trims = trimmer_trims;
+	totals.skips = trimmer_skips;
 	drivers_exit();
 	memset(&users, 0, sizeof(users));
 	memset(&history, 0, offsetof(typeof(history), update));

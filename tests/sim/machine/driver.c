@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Imitates kmod/machine/driver.c and link.c, the reports of kmod/engine/reports.c, and
- * follow_checkpoints() in kmod/engine/retain.c.  Keep them in step.
- */
+/* Imitates the work item of kmod/machine/driver.c, and how link.c wakes it.  Keep them in step. */
 #include "../../kunit/machine/activity.h"
 #include "driver.h"
 
 #define SLOTS_PER_RUN	64u
-#define SKIP_ELECTIONS	4u
 #define VIEW_US		25000ull
 #define STALL_US	(3 * SECOND_US)
 
@@ -61,101 +57,31 @@ static u64 make_call(struct node *node, enum call_kind kind, u64 value, u64 slot
 
 static void update_view(struct driver *driver)
 {
-	struct driver_link *link = &driver->link;
-	const struct node *node = driver->node;
-	const struct disk *disk = &node->disk;
-	struct sm_view *view = &link->view;
-	struct sim *sim = node->sim;
+	struct sm_view *view = &driver->link.view;
+	struct node *node = driver->node;
+	struct paxos_usage usage = trimmer_usage(&node->disk);
 	struct paxos_view status;
-	u32 i;
 
-	paxos_replica_view(node->replica, &status);
-	link->snapshot = status.snapshot;
-	sm_view_init(view, &status, sim->config.mode == PAXOS_MODE_BASIC);
-	view->trim_due = paxos_ring_filling(&disk->ring, port_min(2 * disk->used, disk->ring.size));
-	view->scarce = paxos_ring_filling(&disk->ring, disk->used);
+	trimmer_look(node, &status);
+	sm_view_init(view, &status, node->sim->config.mode == PAXOS_MODE_BASIC);
+	sm_view_journals(view, &usage, node->trimmed, &node->trimmer.exchange, drivers.raw);
+	view->trim_due = node->trimmer.rules.in.fullness >= 500;
 	view->election_ms = node->election_ms;
 	view->member[0].node = node->id;
-	view->member[0].trim = node->trimmed;
-	view->member[0].size = disk->ring.size;
-	view->member[0].used = disk->used;
-	for (i = 1; i < view->members; i++) {
-		struct sm_member *member = &view->member[i];
-		u32 peer = member->node - 1;
-
-		member->runs = drivers.raw;
-		if (member->up && link->report_life[peer] != sim->node[peer]->life)
-			continue;
-		member->size = link->report[peer].size;
-		member->used = link->report[peer].used;
-		member->trim = link->report[peer].trim;
-		member->needs = link->report[peer].needs;
-		member->runs |= link->report[peer].runs;
-	}
 }
 
-static void send_report(struct driver *driver)
+static void trim_if_due(struct driver *driver)
 {
 	struct driver_link *link = &driver->link;
-	u32 self = driver->node->index, to = 0, i;
-	struct sm_member *last = &link->report[self], report = link->view.member[0];
-	struct sim *sim = driver->node->sim;
-
-	report.runs = link->ready;
-	for (i = 1; i < link->view.members; i++)
-		to |= link->view.member[i].up ? id_bit(link->view.member[i].node) : 0;
-	if (to & ~link->told || report.trim != last->trim || !report.needs != !last->needs)
-		link->interval_us = 0;
-	if (sim->now_us < link->reported_us + link->interval_us && report.runs == last->runs)
-		return;
-	link->interval_us = port_min(port_max(4 * link->interval_us, VIEW_US), SECOND_US);
-	link->reported_us = sim->now_us;
-	link->told = to;
-	*last = report;
-	for_each_node(i, to) {
-		if (sim->network.cut[self][i] ||
-		    sim_chance(sim, sim->faults ? sim->config.drop_ppm : 0))
-			continue;
-		drivers.of[i].link.report[self] = report;
-		drivers.of[i].link.report_life[self] = link->life;
-	}
-}
-
-/* Returns false while the last trim or skip is in flight, and for a second after its failure. */
-static bool end_chore(struct sim *sim, struct driver_link *link)
-{
-	const struct call *call = link->chore ? model_call_at(sim, link->chore) : NULL;
-
-	if (call && call->state == CALL_PENDING)
-		return false;
-	if (call && call->state != CALL_CHOSEN)
-		link->retry_us = sim->now_us + SECOND_US;
-	else if (call)
-		++*(call->kind == CALL_TRIM ? &drivers.trims : &drivers.skips);
-	link->chore = 0;
-	return sim->now_us >= link->retry_us;
-}
-
-static void follow_checkpoints(struct driver *driver)
-{
-	struct driver_link *link = &driver->link;
-	u64 through = link->works ? link->trim : 0;
-	u64 skip = link->works ? link->snapshot ?: sm_skip_point(&link->view, 0) : 0;
 	struct node *node = driver->node;
+	struct paxos_trimming *rules = &node->trimmer.rules;
 
-	if (!end_chore(node->sim, link) || !node_has_room(node, CALL_TRIM))
-		return;
-	if (!drivers.raw && (!link->works || sm_must_follow(&link->view)))
-		through = port_max(through, sm_follow_trims(&link->awaited, &link->view));
-	if (!drivers.raw)
-		skip = sm_skip_point(&link->view, through);
-	if (!skip && through <= node->trimmed)
-		return;
-	if (drivers.hooks.trims)
-		drivers.hooks.trims(driver, skip ?: through, skip);
-	node->installing = skip ?: node->installing;
-	link->chore = make_call(node, skip ? CALL_INSTALLED : CALL_TRIM, 0, skip ?: through,
-				skip ? SKIP_ELECTIONS * node->election_ms : PAXOS_TIMEOUT_MAX_MS);
+	if (trimmer_ready(node)) {
+		sm_trim_points(&rules->in, &link->awaited, &link->view, link->works, link->trim);
+		if (paxos_trimming_next(rules, node_clock_us(node)) && drivers.hooks.trims)
+			drivers.hooks.trims(driver, rules->step.through, rules->step.skip);
+	}
+	trimmer_submit(node);
 }
 
 static void poll_link(struct driver *driver)
@@ -163,8 +89,7 @@ static void poll_link(struct driver *driver)
 	driver->link.viewed_us = driver->node->sim->now_us;
 	driver->link.due_us = driver->link.viewed_us + 1000ull * driver->node->heartbeat_ms;
 	update_view(driver);
-	send_report(driver);
-	follow_checkpoints(driver);
+	trim_if_due(driver);
 	driver_wake(driver);
 }
 
@@ -280,6 +205,12 @@ static bool learn(struct driver *driver)
 	return true;
 }
 
+static void set_ready(struct node *node, bool ready)
+{
+	node->trimmer.fresh |= ready != node->trimmer.machine_ready;
+	node->trimmer.machine_ready = ready;
+}
+
 static void run(struct driver *driver)
 {
 	u32 slots = sim_scaled(driver->node->sim, 8, SLOTS_PER_RUN);
@@ -308,7 +239,7 @@ static void run(struct driver *driver)
 		driver_wake(driver);
 	link->works = sm_works(sm);
 	link->trim = link->works ? sm_trim_point(sm) : 0;
-	link->ready = info->phase == PAXOS_MACHINE_READY;
+	set_ready(driver->node, info->phase == PAXOS_MACHINE_READY);
 	if (sm->ops.changed && memcmp(info, &driver->told, sizeof(*info)))
 		sm->ops.changed(sm->ctx, info);
 	driver->told = *info;
@@ -354,7 +285,7 @@ void driver_close(struct driver *driver)
 	driver->attached = 0;
 	driver->due_us = 0;
 	driver->link.works = false;
-	driver->link.ready = false;
+	set_ready(node, false);
 	driver->link.submitted = false;
 }
 

@@ -17,19 +17,12 @@ struct driver_link {
 	u32 life;			/* of the node; 0: it is down */
 	struct sm_view view;
 	u64 viewed_us, due_us;		/* the last view, and the next one */
-	u64 snapshot;			/* as in struct paxos_view */
 	u64 activity;			/* changes when the node has run */
 	u64 announced;			/* the machine was woken for the slots through this one */
-	bool works, ready;		/* from the machine, like @trim */
+	bool works;			/* from the machine, like @trim */
 	u64 trim;
 	bool submitted;			/* the engine should propose an update */
 	struct sm_checkpoint awaited;
-	u64 chore, retry_us;		/* the call of a trim or a skip, or 0 */
-
-	struct sm_member report[NODES_MAX];	/* the last one of each node, including this one */
-	u32 report_life[NODES_MAX];
-	u32 told;			/* mask of the receivers of this node's last report */
-	u64 reported_us, interval_us;
 };
 
 struct driver {
@@ -58,7 +51,6 @@ struct drivers {
 	bool raw;			/* the group lacks "kernel = machine" */
 	u32 stall_ppm;			/* a work item waits for up to three seconds */
 	u32 no_memory_ppm;		/* a request cannot be made */
-	u64 trims, skips;		/* that have succeeded */
 	struct driver of[NODES_MAX];
 };
 

@@ -195,7 +195,7 @@ static void suffer(struct sim *sim)
 		run_for(sim, sim_below(sim, sim_below(sim, 4) ? pause_us : 500));
 		act(sim);
 		if (slow)
-			slow->link.retry_us = sim->now_us + SECOND_US;
+			slow->node->trimmer.rules.retry_us = node_clock_us(slow->node) + SECOND_US;
 	}
 	while (plan.strikes && plan.strikes != strikes) {
 		strikes = plan.strikes;
@@ -358,6 +358,6 @@ static void report(void)
 	       totals.recoveries);
 }
 
-static const struct application machines = { configure, run, users_exit, report };
+static const struct application machines = { configure, run, users_exit, report, NULL };
 
 const struct application *application = &machines;

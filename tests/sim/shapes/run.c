@@ -2,28 +2,22 @@
 /*
  * sim-shapes: groups of every shape, with the default timeouts and automatic trims.  Without a
  * fault, a group must be healthy and quick under any load.  It then loses as many voters as it
- * tolerates, and its trims must leave enough copies of every value.
+ * tolerates, and afterwards keeps making room in its journals.  trims.c checks each trim.
  */
-#include "retain.h"
+#include "trims.h"
 
-#define POLL_US		25000u
 #define SITE_MAX_US	50000u		/* round trips take up to four times as long */
 #define LEARNERS_MAX	5u
 #define OUTAGE_VALUES	3500u
-#define SERVER_SLOTS	1000000u	/* retain; servers trim only for space */
-#define TIE_BREAKER_SLOTS 100u
+#define LARGE_VALUE	7000u
+#define LARGE_NODES_MAX	7u		/* limits the cost of a seed */
 
 enum load { LOAD_IDLE, LOAD_PACED, LOAD_SATURATING, LOADS };
 
 static struct shapes_run {
 	enum load load;
-	bool refuse;			/* single-copy = refuse */
 	u32 tolerance;			/* without a fault */
-	u32 gave_up;			/* the tie-breakers that trimmed a necessary copy */
-	u64 trim_call[NODES_MAX];	/* each node's last trim; 0: none */
 } run;
-
-static u64 trims, copies_given_up;
 
 static void configure(struct sim *sim)
 {
@@ -31,7 +25,6 @@ static void configure(struct sim *sim)
 	u32 voters = sim_between(sim, 1, PAXOS_VOTERS_MAX);
 
 	run = (struct shapes_run) { .load = sim_below(sim, LOADS) };
-	run.refuse = sim_below(sim, 2);
 	*config = (struct config) {
 		.members = voters, .voters = voters, .mode = PAXOS_MODE_MULTI,
 		.learn = config->learn, .datagram = config->datagram, .uneven = 1,
@@ -52,63 +45,6 @@ static const struct paxos_view *view_of(const struct node *node)
 	return &view;
 }
 
-/* A server's trimmed slots are in its application's state, but a tie-breaker's are gone. */
-static u32 holders(struct sim *sim, u64 slot)
-{
-	const struct slot_model *model = model_slot(sim, slot);
-	u32 voters = history_newest(sim)->voters, mask = 0, i;
-
-	for (i = 0; i < model->votes; i++)
-		mask |= model->vote[i].key == model->chosen ? model->vote[i].durable : 0;
-	for_each_node(i, voters) {
-		mask |= (u32)(sim->node[i]->recorded >= slot) << i;
-		if (sim->node[i]->never_leads && run.trim_call[i] &&
-		    model_call_at(sim, run.trim_call[i])->slot >= slot)
-			mask &= ~(1u << i);
-	}
-	return mask & voters;
-}
-
-static void check_copies(struct node *node, u64 slot)
-{
-	u32 left = holders(node->sim, slot);
-
-	trims++;
-	if (port_popcount(left) > run.tolerance)
-		return;
-	if (run.refuse || node->disk.used < paxos_ring_capacity(&node->disk.ring) / 2)
-		sim_fail(node->sim, "copies: n%u trims slot %llu, which is then lost with the hosts 0x%x, although the tolerance is %u",
-			 node->id, (unsigned long long)slot, left, run.tolerance);
-	run.gave_up |= 1u << node->index;
-	copies_given_up++;
-}
-
-static struct retain_decision decide(struct node *node)
-{
-	return retain_decide(node, node->never_leads ? TIE_BREAKER_SLOTS : SERVER_SLOTS,
-			     run.refuse);
-}
-
-static void trim_if_due(struct node *node)
-{
-	u64 *call = &run.trim_call[node->index], slot;
-	struct sim *sim = node->sim;
-
-	if (!node_has_room(node, CALL_TRIM) ||
-	    (*call && model_call_at(sim, *call)->state == CALL_PENDING))
-		return;
-	/* The engine would wait until the node's own journal has the slot. */
-	slot = decide(node).trim;
-	slot = port_min(slot, view_of(node)->durable);
-	if (slot <= node->trimmed)
-		return;
-	*call = model_call(node, CALL_TRIM, 0);
-	model_call_at(sim, *call)->slot = slot;
-	if (node->never_leads)
-		check_copies(node, slot);
-	node_take_call(node, *call);
-}
-
 static void step(struct sim *sim)
 {
 	struct happening happening;
@@ -122,14 +58,11 @@ static void pass(struct node *client, u32 values)
 {
 	struct sim *sim = client->sim;
 	u64 until_us = sim->now_us + POLL_US;
-	u32 i;
 
 	for (; sim->now_us < until_us; step(sim))
 		for (; values && sim->model.pending < 2 * PAXOS_WINDOW &&
 		     node_has_room(client, CALL_VALUE); values--)
 			workload_one(sim, client->index, 0);
-	for (i = 0; i < sim->nodes; i++)
-		trim_if_due(sim->node[i]);
 }
 
 static void expect_healthy(const struct node *node)
@@ -145,6 +78,7 @@ static void expect_healthy(const struct node *node)
 	if (view->state != PAXOS_STATE_OK || view->tolerance != run.tolerance)
 		sim_fail(node->sim, "health: without a fault, n%u has state %u and tolerance %d",
 			 node->id, view->state, view->tolerance);
+	trims_expect_no_warning(node);
 }
 
 static void stay_healthy(struct sim *sim)
@@ -209,12 +143,10 @@ static void survive_outage(struct sim *sim)
 		node_crash(sim->node[i], "for the outage");
 	}
 	client = sim->node[sim_one_of(sim, up & shape_servers(sim))];
-	sim->config.value_max = up & ~shape_servers(sim) && sim_below(sim, 2) ? 7000 : 64;
+	sim->config.value_max = up & ~shape_servers(sim) && sim_below(sim, 2) ? LARGE_VALUE : 64;
 	while (sim->model.top < until_slot && sim->now_us < until_us)
 		pass(client, 40);
-	for_each_node(i, run.gave_up)
-		if (!decide(sim->node[i]).single_copy)
-			sim_fail(sim, "copies: n%u gave up a copy without a report", i + 1);
+	trims_expect_reports(sim);
 	for_each_node(i, up & ~shape_servers(sim)) {
 		node_crash(sim->node[i], "to be restarted");
 		start(sim->node[i]);
@@ -226,14 +158,39 @@ static void survive_outage(struct sim *sim)
 	recover_expect(sim, "after the outage");
 }
 
+/* Large values fill the journals twice over. */
+static void keep_making_room(struct sim *sim)
+{
+	u64 until_slot = sim->model.top + 2 * PAXOS_RING_MIN / LARGE_VALUE;
+	u64 since_us = sim->now_us;
+	struct node *client = sim->node[sim_below(sim, sim->nodes)];
+
+	sim->config.value_max = 2 * LARGE_VALUE;
+	while (sim->model.top < until_slot) {
+		if (sim->now_us - since_us > 60 * SECOND_US)
+			sim_fail(sim, "full: without a fault, the group keeps refusing values");
+		pass(client, 40);
+		trims_expect_room(sim, since_us);
+		if (!sim_below(sim, 200))
+			trims_request(client);
+	}
+	recover_expect(sim, "after the large values");
+}
+
+static void poll(struct sim *sim)
+{
+	trims_poll(sim);
+	sim_push(sim, POLL_US, HAPPENS_POLL, 0, 0);
+}
+
 static void set_up(struct sim *sim)
 {
 	u32 voters = history_newest(sim)->voters, i;
 
 	run.tolerance = port_min((sim->config.voters - 1) / 2,
 				 (u32)port_popcount(voters & shape_servers(sim)) - 1);
-	/* A sole server and one tie-breaker refuse every trim with this setting. */
-	run.refuse &= port_popcount(voters & shape_servers(sim)) > 1 || port_popcount(voters) != 2;
+	trims_begin(sim, run.tolerance);
+	poll(sim);
 	for (i = 0; i < SITES; i++)
 		sim->network.site_us[i] = sim_below(sim, 2) ? sim_below(sim, SITE_MAX_US) : 0;
 	faults_end(sim);
@@ -242,6 +199,7 @@ static void set_up(struct sim *sim)
 	sim->config.tie_breakers = false;
 	for (i = 0; i < sim->config.learners; i++) {
 		node_init(sim, sim->nodes++, true);
+		trims_add(sim->node[sim->nodes - 1]);
 		start(sim->node[sim->nodes - 1]);
 		recover_change(sim, PAXOS_MEMBER_ADD, sim->nodes, 0);
 	}
@@ -259,6 +217,8 @@ static void run_seed(struct sim *sim)
 	stay_healthy(sim);
 	if (run.tolerance)
 		survive_outage(sim);
+	if (sim->nodes <= LARGE_NODES_MAX && sim_below(sim, 2))
+		keep_making_room(sim);
 	sim->recovered_us = sim->healed_us;
 }
 
@@ -266,12 +226,6 @@ static void end_seed(void)
 {
 }
 
-static void report(void)
-{
-	printf("# %llu trims of tie-breakers, of which %llu gave up a copy and reported it\n",
-	       (unsigned long long)trims, (unsigned long long)copies_given_up);
-}
-
-static const struct application shapes = { configure, run_seed, end_seed, report };
+static const struct application shapes = { configure, run_seed, end_seed, trims_report, poll };
 
 const struct application *application = &shapes;
