@@ -316,10 +316,9 @@ static void test_resumed_streams(void)
 	     .log = "xy", .input = "a\nb\nc\n", .result['a' ... 'c'] = ESTALE, .calls = "barrier a1 b2 ");
 	CASE("another failure is not called an eviction", CLIENT, 3, "*line 2 is*suspended*\n",
 	     .log = "xy", .input = "a\nb\n", .result['a'] = ESTALE, .result['b'] = EIO);
-	node.peer[0].log_format_max = 4;
 	CASE("it takes other values singly too, and none after a failure", LINES, 3,
-	     "1\n*line 2 is*first 1 lines are chosen, and up to 1 more may follow them in order\n",
-	     .input = "a\nb\nc\n", .result['b'] = ETIMEDOUT, .calls = "a b ");
+	     "2\n*line 2 is*first 1 lines are chosen, and up to 1 more may follow them in order\n",
+	     .log = "x", .input = "a\nb\nc\n", .result['b'] = ETIMEDOUT, .calls = "barrier a b ");
 }
 
 static void test_prefixes(void)
@@ -413,8 +412,10 @@ static void test_readers(void)
 	CASE("a corrupt slot is named", "learn kv", 4, "*slot 1 is corrupt*\n", .log = "a",
 	     .error = -EAGAIN);
 	node.peer[0] = (struct ipc_peer) { .member = true, .health = PAXOS_HEALTH_OK, .chosen = 2 };
-	CASE("an older module's stall is noticed", FOLLOW, 0, "a\n" WARNS "*without progress*\nb\n",
+	node.stalled_ms = 60000;
+	CASE("a stall is noticed", FOLLOW, 0, "a\n" WARNS "*without progress*\nb\n",
 	     .log = "ab", .late_s = 60);
+	node.stalled_ms = 0;
 	node.state = PAXOS_STATE_SNAPSHOT_NEEDED;
 	node.snapshot = 2;
 	CASE("a follower reports a missing snapshot at once", FOLLOW, 0,

@@ -38,7 +38,6 @@ static void audit_directory(struct node *node, uint64_t slot)
 		.id = node->id,
 		.running = true,
 		.side = -1,
-		.version = node->version,
 		.generation = 1,
 		.trim = group.chosen,
 		.freed = group.chosen,
