@@ -23,9 +23,9 @@ all: $(clients) misled wire liar starts $(redis) inject.so example bin/paxosctl 
 $(tool):
 	$(MAKE) -C ../../userspace
 
-# Of the same objects; the linker warns of what it finds in the libraries.
+# Of the same objects.
 bin/paxosctl: $(tool) | bin
-	$(CC) -static -s -Wl,--no-warnings -o $@ $(addprefix ../../userspace/,$(call of_tool,objects)) \
+	../lab/link-static $(CC) -s -o $@ $(addprefix ../../userspace/,$(call of_tool,objects)) \
 		$(shell pkg-config --static --libs $(call of_tool,PACKAGES)) -lm
 
 bin/nsenter bin/terminal bin/diskpack: bin/%: programs/%.c | bin

@@ -81,7 +81,7 @@ build_released_examples() { # release, output directory
 	sources=$(tests/lab/released "$1") && tools=$(tests/lab/released "$1" tools) || return
 	for example in propose kv; do
 		# shellcheck disable=SC2046 # several words
-		cc -static -Wl,--no-warnings -I"$sources/include"{/uapi,} -o "$2/$example" \
+		tests/lab/link-static cc -I"$sources/include"{/uapi,} -o "$2/$example" \
 			"$tools/examples/$example.c" "$tools/lib/libpaxos.a" \
 			$(pkg-config --static --cflags --libs libnl-genl-3.0 libxxhash) || return
 	done

@@ -3,9 +3,10 @@
 CFLAGS ?= -O2 -g
 root := ../../..
 library := $(root)/userspace/lib/libpaxos.a
-link = mkdir -p build && $(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror) \
+link = mkdir -p build && $(root)/tests/lab/link-static \
+	$(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror) \
 	-I$(root)/include \
-	-static -Wl,--no-warnings -o $@ $^ $(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
+	-o $@ $^ $(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
 
 all: build/kv build/kv-stale build/kv-faulty build/kv-stored build/ballast build/conformance
 
