@@ -66,13 +66,13 @@ declare -A packages=(
 	# the part packages/playbook
 	[ansible]="ansible-core openssh-client"
 
-	# make check-kernels: other compilers
+	# make release TIER=kernels: other compilers
 	[toolchains]="clang musl-tools"
 
 	# make release: whatever takes a chroot
 	[kernels]="debootstrap"
 
-	# make check-kernels: cross-compiling for arm64, and its guests
+	# make release TIER=kernels: cross-compiling for arm64, and its guests
 	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
 )
 
