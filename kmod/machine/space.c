@@ -180,7 +180,7 @@ bool sm_space_needs_checkpoint(const struct sm *sm)
 		return false;
 	if (space->needed > newest->base && sm->slot >= space->needed)
 		return true;
-	/* A raw machine's node may skip anywhere, and older lock modules need one after slot 1. */
+	/* A raw machine's node may skip anywhere, so a checkpoint may not cover its trim. */
 	if (space->trimmed > newest->base && sm->slot >= space->trimmed)
 		return true;
 	/* The log is trimmed as far as it can be. */

@@ -189,7 +189,7 @@ fi
 
 %changelog
 * Tue Jan 05 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.8.0-1
-- Several defaults change: read "Version 0.7.0 or older" in older-versions.md first
+- Several defaults change: read "Upgrade from 0.7.0" in older-versions.md first
 
 * Mon Jan 04 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.7.0-1
 - Read older-versions.md first. No format changes

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Channels: best-effort messages between programs on two members.  They use the paths, but never
- * reach the replica or the journal.  ../README.md, "Channels", has the design.
+ * reach the replica or the journal.  README.md, "Channels", has the design.
  */
 #ifndef _PAXOS_CORE_CHANNEL_H
 #define _PAXOS_CORE_CHANNEL_H
