@@ -301,6 +301,29 @@ static void a_setting_keeps_the_second_copy_in_a_full_journal(struct kunit *test
 	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_NONE);
 }
 
+static void a_skip_keeps_the_second_copy_unless_the_others_are_far_ahead(struct kunit *test)
+{
+	with_absent_server(4990);
+	in->keep_copy = true;
+	in->never_leads = true;
+	in->state = PAXOS_STATE_SNAPSHOT_NEEDED;
+	in->saved.slot[0] = 9000;
+	in->peer[B].durable = 9000;
+	in->snapshot = 5040;
+	in->others_commit = 6024;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_SECOND_COPY);
+	in->peer[C].durable = 5100;
+	KUNIT_EXPECT_EQ(test, next_step(), 5040);
+	KUNIT_EXPECT_EQ(test, next_step(), 5100);
+	in->peer[C].durable = 4990;
+	in->others_commit++;
+	KUNIT_EXPECT_GT(test, next_step(), 5100);
+	in->others_commit--;
+	in->keep_copy = false;
+	KUNIT_EXPECT_GT(test, next_step(), 5100);
+}
+
 static void kept_copies_are_reported_from_a_quarter_of_the_space(struct kunit *test)
 {
 	with_absent_server(2501);
@@ -467,6 +490,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(only_a_node_that_never_leads_skips_to_a_saved_slot),
 	KUNIT_CASE(the_second_copy_is_given_up_late_and_in_small_steps),
 	KUNIT_CASE(a_setting_keeps_the_second_copy_in_a_full_journal),
+	KUNIT_CASE(a_skip_keeps_the_second_copy_unless_the_others_are_far_ahead),
 	KUNIT_CASE(kept_copies_are_reported_from_a_quarter_of_the_space),
 	KUNIT_CASE(a_learner_gives_up_the_second_copy),
 	KUNIT_CASE(a_fixed_leader_of_a_raw_log_stops_no_trim),

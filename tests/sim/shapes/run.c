@@ -130,6 +130,29 @@ static void start(struct node *node)
 	sim_push(node->sim, 1000, HAPPENS_START, node->index, node->life);
 }
 
+static void idle(struct node *client, u32 seconds)
+{
+	u32 i;
+
+	for (i = 0; i < seconds * SECOND_US / POLL_US; i++)
+		pass(client, 0);
+}
+
+/* The @servers trim the last slots, which the tie-breakers have voted for but not learned. */
+static void outrun_tie_breakers(struct node *client, u32 servers)
+{
+	u32 i;
+
+	idle(client, 1);
+	for_each_node(i, servers)
+		trims_everything(client->sim->node[i]);
+	idle(client, 1);
+	for_each_node(i, servers) {
+		node_crash(client->sim->node[i], "to be restarted");
+		start(client->sim->node[i]);
+	}
+}
+
 /* The tolerated number of voters stop, and the tie-breakers among the others may restart. */
 static void survive_outage(struct sim *sim)
 {
@@ -147,12 +170,14 @@ static void survive_outage(struct sim *sim)
 	while (sim->model.top < until_slot && sim->now_us < until_us)
 		pass(client, 40);
 	trims_expect_reports(sim);
-	for_each_node(i, up & ~shape_servers(sim)) {
+	pass(client, 40);
+	for_each_node(i, up & ~shape_servers(sim))
 		node_crash(sim->node[i], "to be restarted");
+	if (up & ~shape_servers(sim) && sim_below(sim, 2))
+		outrun_tie_breakers(client, up & shape_servers(sim));
+	for_each_node(i, up & ~shape_servers(sim))
 		start(sim->node[i]);
-	}
-	for (i = 0; i < SECOND_US / POLL_US; i++)
-		pass(client, 0);
+	idle(client, 3);
 	for_each_node(i, voters & ~up)
 		start(sim->node[i]);
 	recover_expect(sim, "after the outage");

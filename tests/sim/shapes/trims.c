@@ -109,6 +109,19 @@ static void check_copies(struct node *node, u64 slot)
 		trims.gave_up |= 1u << node->index;
 }
 
+/* With single-copy = refuse, a skip leaves the slots of @node on enough servers, or on a majority. */
+static void check_skip(struct node *node)
+{
+	struct sim *sim = node->sim;
+	u32 voters = history_newest(sim)->voters, others = 0, i;
+
+	for_each_node(i, voters & ~(1u << node->index))
+		others |= (u32)(sim->node[i]->recorded >= node->delivered) << i;
+	if (trims.refuse && voters >> node->index & 1 && node->delivered > node->trimmed &&
+	    !sim_quorum(sim, others))
+		check_copies(node, node->delivered);
+}
+
 static void check_step(struct node *node, const struct paxos_trimming_step *step)
 {
 	const struct trimmer_kept *kept = &node->trimmer.kept;
@@ -126,6 +139,8 @@ static void check_step(struct node *node, const struct paxos_trimming_step *step
 			 (unsigned long long)step->through, (unsigned long long)saved);
 	if (is_tie_breaker(node) && !step->skip)
 		check_copies(node, step->through);
+	if (is_tie_breaker(node) && step->skip)
+		check_skip(node);
 }
 
 /* ---- the programs on a node ---- */
@@ -207,6 +222,19 @@ void trims_poll(struct sim *sim)
 void trims_request(struct node *node)
 {
 	paxos_replica_trim_all(node->replica, node->delivered, node_clock_us(node));
+}
+
+/* The server @node saves its state if it has any, and its operator trims all of its log. */
+void trims_everything(struct node *node)
+{
+	u64 slot = port_min(node->recorded, node->delivered), call;
+
+	if (slot <= node->trimmed || !node_has_room(node, CALL_TRIM))
+		return;
+	node->trimmer.kept.saved = port_max(node->trimmer.kept.saved, slot);
+	call = model_call(node, CALL_TRIM, 0);
+	model_call_at(node->sim, call)->slot = slot;
+	node_take_call(node, call);
 }
 
 /* ---- the checks of the status ---- */

@@ -10,6 +10,7 @@ void trims_begin(struct sim *sim, u32 tolerance);
 void trims_add(struct node *node);
 void trims_poll(struct sim *sim);
 void trims_request(struct node *node);
+void trims_everything(struct node *node);
 void trims_expect_no_warning(const struct node *node);
 void trims_expect_reports(struct sim *sim);
 void trims_expect_room(struct sim *sim, u64 since_us);
