@@ -260,7 +260,6 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	CLEAR(r->proposer.open_limit);
 	CLEAR(r->pipeline);
 	CLEAR(r->share);
-	CLEAR(r->pending.retried_slot);
 	CLEAR(r->deferred);
 	/* Only a restart or a change depends on the commit index in the journal. */
 	if (!budget_restarts() && !budget.events[EVENT_CHANGE]) {

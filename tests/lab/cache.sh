@@ -40,6 +40,7 @@ mirror() { # [-security]: the archive that this machine's own release comes from
 release_table=$(realpath "$(dirname "${BASH_SOURCE[0]}")")/releases
 release_commit() { awk -v version="$1" '$1 == version { print $2 }' "$release_table"; }
 release_names() { awk '/^[0-9]/ { print $1 }' "$release_table"; }
+releases_since() { release_names | sed -n "/^$1\$/,\$p"; } # the first of them
 # shellcheck disable=SC2120 # common.py passes the argument
 previous_release() { release_names | grep -vxF "${1-}" | tail -n 1; } # [a version to pass over]
 

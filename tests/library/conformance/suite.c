@@ -436,12 +436,14 @@ static void import_into_a_new_group(void)
 	check(!memcmp(&state, &one->state, sizeof(state)));
 }
 
-/* The new group's node 3 has no claim, and nodes 1 and 3 are the only quorum. */
+/* The new group's node 3 has no claim.  In the end, nodes 1 and 3 are the only quorum. */
 static void node_without_a_replica(void)
 {
-	check(rig_stop(2));
 	for (int i = 0; i < 26; i++)
 		expect(finish(submit(one, 12 * LARGE)), 0);
+	expect_agreement(2);
+	check(rig_stop(2));
+	expect(finish(submit(one, LARGE)), 0);
 	expect_agreement(1);
 }
 

@@ -15,7 +15,7 @@ tail_sees_its_value() {
 }
 
 follow_counts() {
-	anew 3 && values 1 3 && at 2 insmod /rebuilt/paxos_follow.ko group=kv &&
+	stop_cluster 3 && anew 3 && values 1 3 && at 2 insmod /rebuilt/paxos_follow.ko group=kv &&
 		comes_true 60 is 4 cat /sys/module/paxos_follow/parameters/values && rmmod paxos_follow
 }
 

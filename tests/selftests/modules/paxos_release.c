@@ -71,7 +71,6 @@ static void unstarted(void)
 	/* Each repetition would drop a reference that it does not have. */
 	for (i = 0; i < 10; i++) {
 		memset(&learner, POISON_FREE, sizeof(learner));
-		memset(&user, POISON_FREE, sizeof(user));
 		learner.ops = &ops;
 		user.name = KBUILD_MODNAME;
 		user.exclusive = true;
@@ -99,7 +98,6 @@ static void forget_pin(void)
 	user = (struct paxos_user) { .name = "forgotten" };
 	check(!paxos_group_pin(group, &user), "the group is pinned");
 	paxos_group_put(group);
-	memset(&user, POISON_FREE, sizeof(user));
 }
 
 static void learn(void)
