@@ -11,7 +11,7 @@ part check database 4 host "The SQLite example on the test backend." \
 	flock userspace tests/library/database/run
 part ci model 40 host,background "Limits, errors and 60 seeds of faults on a model of the kernel." \
 	flock tests/library make -s -C tests/library check
-part ci installed 65 docs "The installed examples and the Python binding work on the sandbox." \
+part release installed 65 docs "The installed examples and the Python binding work on the sandbox." \
 	with_module stock tests/acceptance/installed/run
 part release model-long 80 background "More seeds on the model, and fuzzing of the decoders." longer_model
 part release long 500 - "Lost and damaged snapshots, backups and full directories." \

@@ -9,7 +9,7 @@ lock_files+=" locks-journal"
 
 part check quick 44 - "Hand-overs, fencing, permissions, ioctls and checkpoints." \
 	in_guest stock full 900 locks-quick --virtual-time
-part ci scenarios 40 - "Escapes, overdue holders, removals, namespaces, wake-ups and leaks." \
+part release scenarios 64 - "Escapes, overdue holders, removals, namespaces, wake-ups and leaks." \
 	in_guest stock full 900 "locks-ci slabs" --virtual-time \
 	--append "slub_debug=FZPU,kmalloc-cg-*,kmalloc-64,skbuff_head_cache"
 part release long 540 - "All scenarios in one guest, and the run time of the expiry timer." \

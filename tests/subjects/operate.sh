@@ -8,9 +8,9 @@ with_ext4=(--virtual-time --file /sbin/mkfs.ext4:/bin/)
 
 part ci interfaces 120 - "Exit status, errors and JSON of every paxosctl command." \
 	with_module stock tests/acceptance/interfaces/run
-part ci outcomes 30 - "Claims of health and safety are true under two seeded faults." \
+part release outcomes 30 - "Claims of health and safety are true under two seeded faults." \
 	"${operator_run[@]}" --faults 34 556
-part ci inherit 40 - "A wiped host returns with its settings, and a mistaken join is refused." \
+part release inherit 40 - "A wiped host returns with its settings, and a mistaken join is refused." \
 	in_guest stock full 900 enroll-inherit "${with_ext4[@]}"
 part release enroll 140 - "create and join when they are repeated, killed at each step or concurrent." \
 	in_guest stock lab 1500 "enroll enroll-kinds enroll-upkeep retire recover" "${with_ext4[@]}"

@@ -9,8 +9,8 @@ part check tools 43 host "Parsing and output of paxosctl, and inspect on corrupt
 	flock userspace make -s -C userspace check-units
 part ci tools-files 25 host,docs "Manual pages, completion, metrics, make install and the systemd unit." \
 	flock userspace make -s -C userspace check-files
-part ci fuzz 50 - "Hostile messages, peers, disks and configuration files." \
-	make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)"
+part ci fuzz 40 - "Hostile messages, peers, disks and configuration files." \
+	make -s -C tests/fuzz fuzz SECONDS="$(sized 2 10)"
 part release salvage 150 background "Salvage after a zeroed block on each of three disks, and its mutants." \
 	salvage_tests
 

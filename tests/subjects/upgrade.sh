@@ -14,11 +14,11 @@ part ci released-module 15 history "The previous release's example modules compi
 	rebuilds_modules_of "$previous"
 part ci released-tools 40 history "The previous release's programs run on this module, and the reverse." \
 	swaps_tools_with "$previous"
-part ci mixed 20 history "Groups that mix the previous release with this one commit, and can roll back." \
+part ci mixed 30 history "Groups that mix the previous release with this one commit, and can roll back." \
 	beside_releases mixed
 part ci samples 80 - "Stored data of every release opens whole, and can be used." \
 	with_module stock tests/system/upgrade/open-samples --all
-part release refused 15 history "A host of 0.6.0 is refused with advice, and works after its upgrade." \
+part release refused 25 history "A host of 0.6.0 is refused with advice, and works after its upgrade." \
 	beside_releases refused
 part release hosts 300 history "A rolling upgrade under load, a rollback and a finalization on three guests." \
 	with_module stock tests/system/upgrade/hosts "$previous"
