@@ -221,6 +221,7 @@ const char *start_group(struct node *nodes, struct world *world);
 
 /* inside.c */
 void inside_connect(struct paxos_replica *r);
+void inside_defer_nothing(struct paxos_replica *r);
 bool inside_leads(const struct paxos_replica *r);
 u32 inside_barriers(const struct paxos_replica *r);
 bool inside_campaign(struct paxos_replica *r, struct paxos_effects *fx);

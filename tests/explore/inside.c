@@ -26,6 +26,12 @@ void inside_connect(struct paxos_replica *r)
 	}
 }
 
+/* Time stands still, so a deferred ACCEPT would never leave.  The network delays it instead. */
+void inside_defer_nothing(struct paxos_replica *r)
+{
+	r->deferred.fastest = ~0u;
+}
+
 bool inside_leads(const struct paxos_replica *r)
 {
 	return paxos_leads(r);

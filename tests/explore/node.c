@@ -199,6 +199,7 @@ static void carry_out(void)
 static void flush(void)
 {
 	carry_out();
+	inside_defer_nothing(&node->replica);
 	for (u32 i = 0; paxos_replica_flush(&node->replica, NOW_US, &fx); i++) {
 		if (i == FLUSHES_MAX)
 			fatal("node %u never becomes idle", node->index + 1);
