@@ -40,7 +40,8 @@ void trimmer_receive(struct node *node, const struct paxos_hdr *head, const stru
 
 	if (member < 0 || head->to_session != node->nonce ||
 	    head->from_session != paxos_replica_session(node->replica, member) ||
-	    !paxos_exchange_admits(exchange, paxos_replica_reporters(node->replica), member, head, m))
+	    !paxos_exchange_admits(exchange, paxos_replica_reporters(node->replica), member, head,
+				   m))
 		return;
 	peer = malloc(sizeof(*peer));
 	if (!peer || !paxos_report_read(&peer->report, node_clock_us(node), m))

@@ -72,7 +72,7 @@ void trims_begin(struct sim *sim, u32 tolerance)
 
 /* ---- the checks of a step ---- */
 
-/* The voters that have @slot.  A server's trimmed slots are in its state, but a tie-breaker's not. */
+/* The voters that have @slot.  Only a server's trimmed slots remain in its state. */
 static u32 holders(struct sim *sim, u64 slot)
 {
 	const struct slot_model *model = model_slot(sim, slot);
@@ -109,7 +109,7 @@ static void check_copies(struct node *node, u64 slot)
 		trims.gave_up |= 1u << node->index;
 }
 
-/* With single-copy = refuse, a skip leaves the slots of @node on enough servers, or on a majority. */
+/* With single-copy = refuse, a skip leaves the slots on enough servers, or on a majority. */
 static void check_skip(struct node *node)
 {
 	struct sim *sim = node->sim;
@@ -135,8 +135,8 @@ static void check_step(struct node *node, const struct paxos_trimming_step *step
 	for_each_node(i, kept->application ? 1u << node->index : servers(sim))
 		saved = port_max(saved, sim->node[i]->trimmer.kept.saved);
 	if (trims.application && step->through > saved)
-		sim_fail(sim, "saved: n%u discards slot %llu, but only slot %llu is saved", node->id,
-			 (unsigned long long)step->through, (unsigned long long)saved);
+		sim_fail(sim, "saved: n%u discards slot %llu, but only slot %llu is saved",
+			 node->id, (unsigned long long)step->through, (unsigned long long)saved);
 	if (is_tie_breaker(node) && !step->skip)
 		check_copies(node, step->through);
 	if (is_tie_breaker(node) && step->skip)

@@ -156,7 +156,8 @@ int args_parse(struct args *args, int argc, char **argv, bool leading, int *next
 			args->literal = argc - 1 - i;
 	opterr = 0;
 	optind = 0;
-	while ((id = getopt_long(argc, argv, grammar.letters + !leading, grammar.names, NULL)) != -1) {
+	while ((id = getopt_long(argc, argv, grammar.letters + !leading, grammar.names,
+				 NULL)) != -1) {
 		const struct option_row *row = grammar.by_id[id].row;
 
 		/* In flock(1), --timeout is --wait, which has a wider range. */
