@@ -20,7 +20,7 @@ def evicted_submitter_continues():
                 brief.submit(b"brief")
         one.read()
         one.snapshot()
-        run("paxosctl", "trim", "sandbox2", str(one.info().saved))
+        run("paxosctl", "trim", "sandbox2", str(one.info().saved), "--force")
         idle.submit(b"evicted")
         one.read()
     equal(machine.values, [b"first"] + [b"brief"] * (CLIENTS_MAX + 1) + [b"evicted"])
