@@ -256,7 +256,7 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	reduce_promise(&r->acceptor.promise);
 	reduce_queue(r);
 	CLEAR(r->acceptor.replies);
-	/* Flow control, which values of two bytes never reach, and batching, which is turned off. */
+	/* Flow control, which values of two bytes never reach, and batching, which is off. */
 	CLEAR(r->proposer.open_limit);
 	CLEAR(r->pipeline);
 	CLEAR(r->share);

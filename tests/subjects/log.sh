@@ -11,8 +11,8 @@ part ci selftests 123 - "Configuration files, netlink, permissions, hostile inpu
 	checked_selftests FZPU "$interface_files hostile teardown"
 part ci protocol 156 - "Modes, leader transfer, membership, trimming, deduplication and streams." \
 	in_guest stock full 1500 "modes transfer members full trim sessions streams" --virtual-time
-part ci timing 190 - "Delays, priority, learners, callbacks, barriers, costs and fairness." \
-	in_guest stock full 1500 "delay priority learner callbacks barrier reader costs fairness planned" --virtual-time
+part ci timing 190 - "Delays, priority, memory pressure, learners, callbacks, barriers, costs and fairness." \
+	in_guest stock full 1500 "delay priority memory learner callbacks barrier reader costs fairness planned" --virtual-time
 # These flood a node, occupy the CPU or need a virtio disk, so they cannot run in virtual time.
 part ci realtime 96 - "Keys, flushes per commit, hibernation, and every reason for a stall." \
 	selftests stock full 1500 "load keys flushes sleep why"
@@ -38,7 +38,6 @@ part release stacks 60 - "Bonds, VLANs, VXLAN, extreme MTUs, a stateful firewall
 part release reports 100 - "Members report their claims, and a tie-breaker trims by itself." report_tests
 part release bounds 310 - "The limits on the memory and CPU time that local users can take." \
 	in_guest stock lab 3600 bounds --virtual-time --memory 2048
-part release pressure 30 - "Commits continue under memory pressure." in_guest stock full 600 memory --virtual-time
 part release fragmented 60 - "Groups work in fragmented memory." fragmented_on stock
 part release steady 150 - "Under a sustainable load, no node lags and the leader stays." \
 	in_guest stock "$(sized lab long)" 14400 steady --virtual-time
