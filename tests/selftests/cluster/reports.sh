@@ -202,17 +202,18 @@ ok "after a restart it trims nothing until a server has reported" remembers_the_
 ok "a claim from before a salvage counts only when its application runs again" \
 	a_claim_from_before_a_salvage_frees_nothing
 
-# Server 2 catches up while the tie-breaker is away, so it seems to lack the tie-breaker's values.
+# The tie-breaker stops before it has recorded that its last votes were chosen.
 a_skip_waits_for_the_second_copy() {
+	local slot
 	devices_up 3 && format_disks 3 && start_node 1 3 && start_node 2 3 &&
 		options="--leader never" start_node 3 3 && is_well 3 && lead 1 &&
-		force 1 claim set kv libpaxos 0 && force 2 claim set kv libpaxos 0 && sleep 1 &&
-		stop_node 2 && values 1 100 && stop_node 3 && start_node 2 3 && is_well 2 &&
-		values 1 50 && save "$(chosen 1)" 1 && stop_node 2 && stop_node 1 && start_node 1 3 &&
-		options="--leader never" start_node 3 3 &&
+		force 1 claim set kv libpaxos 0 && force 2 claim set kv libpaxos 0 &&
+		stop_node 2 && values 1 100 && stop_node 3 && slot=$(chosen 1) && save "$slot" 1 &&
+		stop_node 1 && start_node 1 3 && options="--leader never" start_node 3 3 &&
 		comes_true 10 is journal-second-copy field 3 reason_code && first_stays 3 1 &&
 		refuses 0 'bring back or replace the missing server' px 3 status kv &&
-		start_node 2 3 && catches_up 3
+		start_node 2 3 && is_state 2 snapshot-needed 'snapshot needed' &&
+		force 2 snapshot-installed kv "$slot" && catches_up 3
 }
 
 begin "a tie-breaker that keeps second copies"
