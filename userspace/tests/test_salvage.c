@@ -995,6 +995,15 @@ static void tables(uint64_t config)
 	tap_ok(!salvage(&node[1], &node[2], &node[3], "--force") && all_kept_but(0),
 	       "a corrupt configuration is taken from another disk");
 	restore();
+	zero(&node[1], node[1].last_at[2]);
+	zero(&node[1], node[1].last_at[cluster->last]);
+	tap_ok(!salvage(&node[1], &node[2], &node[3], "--latest " SKIP) && result.missing[2] &&
+	       kept(cluster->last), "a later table shows that a missing slot changed no voters");
+	zero(&node[1], node[1].last_at[config]);
+	zero(&node[2], node[2].last_at[config]);
+	tap_ok(!salvage(&node[1], &node[2], &node[3], "--latest " SKIP) && result.missing[config] &&
+	       result.missing[cluster->last], "but not if it has a change that the merged log lacks");
+	restore();
 	tap_ok(salvage(&node[4], &node[1], NULL, SKIP) == EXIT_REFUSED &&
 	       strstr(printed, "not a member"), "a removed node cannot continue");
 }

@@ -37,6 +37,8 @@ struct run {
 	uint64_t commit;		/* the highest commit index on any disk */
 	uint64_t elected;		/* the highest ballot of an entry on any disk */
 	uint64_t doubtful;		/* first slot whose effect on @table is lost; 0: none */
+	uint64_t unsure;		/* first slot that may hide a change of voters; 0: none */
+	struct paxos_table stored;	/* scratch space for a disk's table */
 	bool diverged;			/* a slot so far may differ from the old log */
 	struct rescue *rescue;
 };
@@ -124,7 +126,7 @@ int merge_check_disks(const struct merge *merge)
 static void find_voters(const struct run *run, uint64_t slot, struct voters *voters)
 {
 	const struct paxos_config *config = paxos_table_config(&run->table, slot);
-	bool unknown = run->doubtful && slot >= run->doubtful + PAXOS_WINDOW;
+	bool unknown = run->unsure && slot >= run->unsure + PAXOS_WINDOW;
 
 	voters->count = 0;
 	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
@@ -338,6 +340,20 @@ static struct paxos_entry placeholder(const struct run *run)
 	return entry;
 }
 
+/*
+ * Does a disk's table show that the missing slots so far changed no voters?  Each configuration
+ * names its predecessor, so the slot of the newest one identifies them all.
+ */
+static bool is_membership_confirmed(struct run *run)
+{
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++)
+		for (uint32_t i = 0; i < disk->tables; i++)
+			if (disk->table[i].slot == run->table.slot &&
+			    survey_read_table(disk, &disk->table[i], &run->stored))
+				return run->stored.newest.slot == run->table.newest.slot;
+	return false;
+}
+
 static int merge_slot(struct run *run, struct merge_sink *sink)
 {
 	struct merge *merge = run->merge;
@@ -378,11 +394,15 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 	}
 	if (may_be_config && !run->doubtful)
 		run->doubtful = slot;
+	if (may_be_config && !run->unsure)
+		run->unsure = slot;
 	run->diverged |= verdict != VERDICT_CHOSEN;
 	if (!run->diverged)
 		merge->identical = slot;
 	rescue_order(run->rescue, &run->table, &entry);
 	paxos_table_apply(&run->table, &entry, &first);
+	if (run->unsure && is_membership_confirmed(run))
+		run->unsure = 0;
 	if (verdict == VERDICT_MISSING)
 		ballot = PAXOS_LOST_BALLOT;
 	else
