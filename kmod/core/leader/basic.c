@@ -9,7 +9,8 @@
  *
  * A node whose round is preempted by a higher ballot waits for a heartbeat interval, which allows
  * for a round trip and a disk flush, and then for a random time.  The limit of that time doubles
- * with each failure, so one of any number of duelling proposers eventually succeeds.
+ * with each failure, so one of any number of duelling proposers eventually succeeds.  While the log
+ * advances quickly, one of them does, and the limit stays low so that the others get turns too.
  *
  * This file owns r->basic.  Rounds begin and finish in the slow path of flush, and time out on a
  * tick.
@@ -18,6 +19,8 @@
 
 /* The maximum backoff, in election timeouts. */
 #define BACKOFF_TIMEOUTS	4u
+/* The maximum backoff while other nodes' rounds succeed, in heartbeat intervals. */
+#define BUSY_HEARTBEATS		4u
 /* The longest wait for the messages of earlier rounds, in election timeouts. */
 #define DRAIN_TIMEOUTS		16u
 
@@ -29,10 +32,34 @@ static void shrink_backoff(struct paxos_replica *r)
 		r->basic.backoff_us = 0;
 }
 
+/* Is a peer's commit index more than @slots higher?  Those slots can be fetched without a round. */
+static bool lags_behind_peer(const struct paxos_replica *r, u32 slots)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (i != r->self && paxos_in_contact(r, i) && r->peer[i].commit > r->commit + slots)
+			return true;
+	return false;
+}
+
+/*
+ * The round failed.  If a window of slots was chosen since the previous failure, the rivals are
+ * succeeding, so their backoff is short.  They would preempt the next round just as often after a
+ * longer wait, which would only starve this node.  Fewer slots prove nothing, because a duel on a
+ * slow link also chooses some.  A node that lags far needs the longer wait too: it cannot store the
+ * promises, and does not catch up while it is a candidate.
+ */
 static void grow_backoff(struct paxos_replica *r)
 {
+	u64 limit_us = BACKOFF_TIMEOUTS * paxos_election_us(r);
+
+	if (r->commit >= r->basic.aborted_commit + PAXOS_WINDOW &&
+	    !lags_behind_peer(r, PAXOS_AHEAD))
+		limit_us = port_max(r->basic.backoff_us / 2,
+				    BUSY_HEARTBEATS * paxos_heartbeat_us(r));
 	r->basic.backoff_us = port_min(port_max(2 * r->basic.backoff_us, paxos_heartbeat_us(r)),
-				       BACKOFF_TIMEOUTS * paxos_election_us(r));
+				       limit_us);
 }
 
 /* This node is becoming a follower.  If that cuts a round short, delay the next round. */
@@ -45,20 +72,10 @@ void paxos_basic_abort_round(struct paxos_replica *r)
 		shrink_backoff(r);
 	else
 		grow_backoff(r);
+	r->basic.aborted_commit = r->commit;
 	r->basic.next_round_us = r->now_us + paxos_heartbeat_us(r) +
 				 ((port_max(r->basic.backoff_us, paxos_heartbeat_us(r)) *
 				   (paxos_random(r) & 0xffff)) >> 16);
-}
-
-/* Does a peer have a higher commit index?  Its slots can then be fetched without a round. */
-static bool lags_behind_peer(const struct paxos_replica *r)
-{
-	unsigned int i;
-
-	for (i = 0; i < r->members; i++)
-		if (i != r->self && paxos_in_contact(r, i) && r->peer[i].commit > r->commit)
-			return true;
-	return false;
 }
 
 /* Is there an undecided slot that this node accepted, or that a change must fill (rule 13)? */
@@ -90,7 +107,7 @@ void paxos_basic_tick(struct paxos_replica *r)
 	if (r->now_us < r->deadline_us + (r->basic.in_round ? r->basic.backoff_us : 0))
 		return;
 	if (!r->basic.in_round)
-		r->basic.gap = !lags_behind_peer(r) && sees_gap(r);
+		r->basic.gap = !lags_behind_peer(r, 0) && sees_gap(r);
 	else if (!paxos_leads(r) || r->now_us - r->moved_us >= 2 * paxos_election_us(r))
 		paxos_become_follower(r);
 	paxos_election_reset_timer(r);

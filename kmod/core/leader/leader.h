@@ -62,6 +62,7 @@ struct paxos_transfer {
 /* Mode basic.  A round is one ballot of this node: phase 1, then phase 2 until it is done. */
 struct paxos_basic {
 	u64 backoff_us;			/* grows with each round that fails without progress */
+	u64 aborted_commit;		/* the commit index when a round was last cut short */
 	u64 next_round_us;		/* no round begins before this time */
 	u64 drain_until_us;		/* the wait for earlier rounds ends then; 0: not waiting */
 	bool in_round;

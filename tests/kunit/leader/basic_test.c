@@ -492,6 +492,64 @@ static void a_chosen_slot_ends_the_wait_for_clear_paths(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
 }
 
+/* B preempts A's round.  B then gets @slots chosen.  Returns A's wait in ms. */
+static u32 lose_round(struct lab *lab, u32 slots)
+{
+	struct paxos_replica *r = lab->node[A].replica;
+	struct paxos_message nack = {
+		.type = PAXOS_NACK, .number = r->ballot, .ballot = r->ballot + 65536,
+	};
+	u32 ms;
+
+	KUNIT_ASSERT_NE(lab->test, r->ballot, 0ull);
+	lab_say(lab, B, A, &nack, NULL, 0);
+	while (slots--)
+		say_learnt(lab, B, A, nack.ballot, r->commit + 1, "rival");
+	for (ms = 0; !r->ballot && ms < 10000; ms += 100) {
+		/* The outdated NACK keeps B in contact. */
+		lab_say(lab, B, A, &nack, NULL, 0);
+		lab_write(lab, A);
+		lab_tick(lab, A, 100);
+		lab_drop(lab, A, B, 0);
+		lab_drop(lab, A, C, 0);
+	}
+	return ms;
+}
+
+static void a_rival_that_succeeds_keeps_the_backoff_short(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+	u32 i;
+
+	lab_propose(lab, A, "x", 1);
+	for (i = 0; i < 5; i++)
+		KUNIT_EXPECT_LE(test, lose_round(lab, PAXOS_WINDOW), 500);
+	/* A duel in which little is chosen. */
+	for (i = 0; i < 5; i++)
+		lose_round(lab, 1);
+	KUNIT_EXPECT_EQ(test, r->basic.backoff_us, 4 * paxos_election_us(r));
+	/* The backoff shrinks gradually, in case the duel is not over. */
+	lose_round(lab, PAXOS_WINDOW);
+	lose_round(lab, 0);
+	KUNIT_EXPECT_EQ(test, r->basic.backoff_us, 2 * paxos_election_us(r));
+}
+
+static void a_node_that_lags_far_backs_off_while_it_catches_up(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+	u32 i;
+
+	lab_propose(lab, A, "x", 1);
+	for (i = 0; i < 5; i++) {
+		r->peer[B].commit = r->commit + PAXOS_AHEAD + 1;
+		lose_round(lab, PAXOS_WINDOW);
+	}
+	KUNIT_EXPECT_EQ(test, r->commit, 5ull * PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, r->basic.backoff_us, 16 * paxos_heartbeat_us(r));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_lone_proposer_decides_without_delay),
 	KUNIT_CASE(a_node_alone_decides),
@@ -499,6 +557,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(review_the_forgotten_are_no_company),
 	KUNIT_CASE(who_needs_a_snapshot_leaves_rounds_to_others),
 	KUNIT_CASE(a_refusal_backs_off),
+	KUNIT_CASE(a_rival_that_succeeds_keeps_the_backoff_short),
+	KUNIT_CASE(a_node_that_lags_far_backs_off_while_it_catches_up),
 	KUNIT_CASE(a_round_after_failures_waits_for_clear_paths),
 	KUNIT_CASE(a_round_after_failures_does_not_preempt_a_slow_one),
 	KUNIT_CASE(rounds_that_decide_nothing_do_not_starve_a_proposer),
