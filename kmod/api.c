@@ -334,6 +334,7 @@ static struct paxos_call *proposal_new(struct paxos_group *group,
 	call->request.client = proposal->client;
 	call->request.sequence = proposal->sequence & ~PAXOS_ORDERED;
 	call->request.ordered = proposal->sequence & PAXOS_ORDERED;
+	call->request.condition = proposal->conditional ? proposal->after + 1 : 0;
 	return call;
 }
 
@@ -413,6 +414,10 @@ static int check_proposal(const struct paxos_proposal *proposal)
 	if (!proposal->length || !proposal->value || !proposal->client != !proposal->sequence ||
 	    proposal->sequence == PAXOS_ORDERED)
 		return -EINVAL;
+	if (proposal->conditional ? proposal->sequence & PAXOS_ORDERED : proposal->after)
+		return -EINVAL;
+	if (proposal->after > PAXOS_AFTER_MAX)
+		return -ERANGE;
 	return proposal->length > PAXOS_VALUE_MAX ? -EMSGSIZE : 0;
 }
 
@@ -515,7 +520,7 @@ static int submit_and_wait(struct paxos_call *call, u64 *slot)
 		err = -EINTR;
 	} else {
 		err = call->request.error;
-		if (slot && (!err || err == -EALREADY))
+		if (slot && (!err || err == -EALREADY || err == -EBADSLT))
 			*slot = call->request.slot;
 	}
 	sync_call_put(sync_call);
@@ -556,14 +561,15 @@ int paxos_propose(struct paxos_group *group, const void *value, size_t length,
  * @group: the group; the caller holds a reference until this returns
  * @proposal: the value and its options; its owner is ignored
  * @slot: on success, set to the slot that the value was chosen in.  With -EALREADY, set to the
- *	client's newest delivered sequence number.  May be NULL
+ *	client's newest delivered sequence number, and with -EBADSLT to the slot of the log's last
+ *	value.  May be NULL
  *
  * If @proposal has a client id, the call can be repeated after any error, on any node.  The value
  * is delivered at most once, within the limits described at PAXOS_PROPOSAL_A_CLIENT.
  *
  * Context: as for paxos_propose().
  * Return: as for paxos_propose(), but never -EHOSTUNREACH with a client id; -EALREADY, -ESTALE,
- * -ENOLINK and -EOPNOTSUPP as for a paxos_done_fn.
+ * -ENOLINK, -EEXIST, -EBADSLT and -EOPNOTSUPP as for a paxos_done_fn; -ERANGE.
  */
 int paxos_propose_sync(struct paxos_group *group, const struct paxos_proposal *proposal, u64 *slot)
 {

@@ -40,9 +40,9 @@ struct paxos_group;
  * previous number, so the client's values are in the log in order and without a gap.  Set it in
  * each of them, number them 1, 2, 3 and so on, and submit them in that order.
  *
- * Values are not compared, so take a new random client id whenever you begin at 1, as after a
- * reload of your module.  With the old id, new values count as retries: they are reported as
- * chosen, and are not in the log.
+ * Take a new random client id whenever you begin at 1, as after a reload of your module.  With the
+ * old id, new values count as retries, and are not in the log.  From log format 6 on, that fails
+ * with -EEXIST for value 1 and for the client's last PAXOS_CLIENT_WINDOW values.
  */
 #define PAXOS_ORDERED	BIT_ULL(63)
 
@@ -59,6 +59,9 @@ struct paxos_group;
  *	the paxos_done_fn has returned, which without a quorum takes until the timeout.  That does
  *	not keep a module whose init fails, so its error path needs paxos_cancel() either way.
  *	It must be the module of the paxos_done_fn
+ * @conditional: append the value only if the log's last value is in slot @after; not with
+ *	PAXOS_ORDERED.  See PAXOS_PROPOSAL_A_AFTER
+ * @after: with @conditional, that slot; 0 means that the log has no value yet
  */
 struct paxos_proposal {
 	const void *value;
@@ -67,6 +70,8 @@ struct paxos_proposal {
 	u64 client;
 	u64 sequence;
 	struct module *owner;
+	bool conditional;
+	u64 after;
 };
 
 /**
@@ -75,14 +80,16 @@ struct paxos_proposal {
  * @err: the outcome of this attempt; another one with the same client and sequence may still be
  *	chosen.  Chosen: 0, and -EALREADY (an ordered value was delivered earlier).  Never chosen:
  *	-EHOSTUNREACH (withdrawn, because there is no quorum or this node is busy; never with
- *	a client), -ENOSPC (the journal is full),
- *	-EOPNOTSUPP (order needs log format 5) and -ECANCELED (only in netlink's streams).
+ *	a client), -ENOSPC (the journal is full), -EEXIST (the client has used the sequence number
+ *	for another value), -EBADSLT (the condition does not hold), -EOPNOTSUPP (order needs log
+ *	format 5, and a condition needs 6) and -ECANCELED (only in netlink's streams).
  *	Unknown: -ETIMEDOUT, -ESHUTDOWN, -EIO (suspended), -EINTR (paxos_cancel()), -ESTALE (the
  *	sequence is too old, or the client was evicted), -ENOLINK (the value before an ordered one
  *	is not in the log), and any other error.  For a barrier: 0, -EHOSTUNREACH (no majority
  *	confirmed it in time), -ESHUTDOWN or -EINTR
  * @slot: if @err is 0, the slot that the value was chosen in, or the barrier's slot.  With
- *	-EALREADY, the client's newest delivered sequence number
+ *	-EALREADY, the client's newest delivered sequence number.  With -EBADSLT, the slot of the
+ *	log's last value
  *
  * Called exactly once, in process context, with no lock held.  It may call paxos_propose_async()
  * again, and may put the group.  It must not call a function that waits for the group, such as

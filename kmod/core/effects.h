@@ -110,10 +110,13 @@ enum paxos_why {
 	PAXOS_WHY_OLDER,		/* a node's module is too old for the request */
 	PAXOS_WHY_NOT_JOINING,		/* the node to be added was formatted without --join */
 	PAXOS_WHY_NEVER_LEADS,		/* the named node is configured not to lead */
-	PAXOS_WHY_NOT_FINALIZED,	/* the log's format has no ordered entries */
+	PAXOS_WHY_NOT_FINALIZED,	/* the log's format has no such entries */
 	PAXOS_WHY_GAP,			/* the producer's previous proposal was not issued */
 	PAXOS_WHY_EARLY,		/* the client's previous proposal was not delivered */
 	PAXOS_WHY_DELIVERED,		/* the client's stream has reached sequence @slot */
+	PAXOS_WHY_DIFFERENT,		/* another value has this id, in @slot unless that is 0 */
+	PAXOS_WHY_LOST,			/* the condition failed: the last value is in @slot */
+	PAXOS_WHY_UNCERTAIN,		/* the same, but another copy may win or have won */
 };
 
 /*
@@ -134,7 +137,10 @@ struct paxos_answer {
 	 * On failure, see enum paxos_why.  0: none.
 	 */
 	u64 slot;
-	u64 ballot;			/* of the chosen value, barrier or new leader; 0: none */
+	union {
+		u64 ballot;		/* of the chosen value, barrier or new leader; 0: none */
+		u64 checksum;		/* with PAXOS_WHY_DELIVERED: the stream checksum */
+	};
 };
 
 /*
@@ -157,8 +163,8 @@ struct paxos_answer {
  *			the entry is corrupt; step PAXOS_EVENT_REPAIR, and continue once repaired
  *
  * Pass the entry as it was chosen, with the type and id of its journal record, not as it was
- * delivered.  Only the length of a value is used, so its data need not be read.  A CONFIG entry
- * must be complete.
+ * delivered.  Only the length and the crc of a value are used, so its data need not be read.  A
+ * CONFIG entry must be complete.
  */
 struct paxos_serve {
 	u32 to;				/* member index */
@@ -189,8 +195,8 @@ enum paxos_notice_type {
 	PAXOS_NOTICE_REPAIRED,		/* the corrupt value of @slot was repaired */
 	PAXOS_NOTICE_TWO_VALUES,	/* a peer sent a conflicting value for @slot (rule 3) */
 	/*
-	 * The peers disagree with this node about the voters since @slot, so it has stopped voting
-	 * and delivering.
+	 * The peers disagree with this node about the voters since @slot or, if @why is 1, about
+	 * the history through @slot.  It has stopped voting and delivering.
 	 */
 	PAXOS_NOTICE_OUTVOTED,
 };
@@ -376,6 +382,7 @@ struct paxos_event {
 					u64 epoch;	/* 0: it has not waited */
 					struct paxos_producer *producer;
 					bool ordered;
+					u64 condition;	/* as in struct paxos_entry */
 				};
 				struct paxos_change change;
 				const struct paxos_table *table;

@@ -71,6 +71,11 @@ static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 		return PAXOS_REASON_REMOVED;
 	} else if (r->founder.displaced_by) {
 		return explain_id_in_use(r, v, r->founder.displaced_by);
+	} else if (paxos_diverged(r)) {
+		append(v,
+		       "suspended: this log differs from others by slot %llu; save it first, because it may have the only copy of some values",
+		       (unsigned long long)r->history.slot);
+		append_nodes(v, "; differing nodes: ", r->history.differing);
 	} else if (r->crosscheck.outvoted) {
 		append_nodes(v, "suspended: nodes ", r->crosscheck.dissenters);
 		append(v, " know other members since slot %llu; compare `member list` on each node",

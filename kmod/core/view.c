@@ -19,7 +19,7 @@ static bool peer_up(const struct paxos_replica *r, unsigned int i)
 	       r->drained_us <= paxos_alive_us(peer) + paxos_election_us(r) + paxos_heartbeat_us(r);
 }
 
-/* Does member @i report that it lost durable state, or a membership known to be wrong? */
+/* Does member @i report that it lost durable state, or a membership or history that is wrong? */
 static bool peer_lost_state(const struct paxos_replica *r, unsigned int i)
 {
 	return r->peer[i].forgotten ||
@@ -34,7 +34,7 @@ static bool is_voting(const struct paxos_replica *r, unsigned int i)
 		       !r->founder.displaced_by;
 	return peer_up(r, i) && !peer_lost_state(r, i) && !r->peer[i].one_way &&
 	       (r->peer[i].summary.impairment != PAXOS_REASON_SNAPSHOT_NEEDED ||
-		r->peer[i].commit + PAXOS_AHEAD > r->commit);
+		r->peer[i].commit + paxos_ahead(r) > r->commit);
 }
 
 static u8 peer_health(const struct paxos_replica *r, unsigned int i)
@@ -100,7 +100,7 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.used = i == r->self ? r->space.used : peer->used,
 		.full = i == r->self ? r->space.full : peer->full,
 		.commit = i == r->self ? r->commit : peer->commit,
-		.durable = peer->forgotten ? 0 : peer->watermark.durable,
+		.durable = paxos_is_unreliable(r, i) ? 0 : peer->watermark.durable,
 		.version = i == r->self ? PAXOS_VERSION_CODE : peer->summary.version,
 		.mode = peer->summary.mode,
 		.learn = peer->summary.learn,
@@ -171,6 +171,9 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		.durable = r->journal.commit.durable,
 		.delivered = r->delivered,
 		.config = r->table.newest.slot,
+		.governs = paxos_newest_governs(r),
+		.wide = r->table.widened,
+		.pipeline = paxos_pipeline_slots(r),
 		.trim = r->trim,
 		.trim_requested = r->snapshot.trim_requested,
 		.open = open ? open->slot : 0,
@@ -209,14 +212,15 @@ bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view
 	    r->crosscheck.outvoted || r->repair.count || v->role != role || v->leader != leader ||
 	    v->config != r->table.newest.slot || v->trim != r->trim || v->peers != r->members ||
 	    v->log_format != r->table.log_format || !v->lineage.known || r->founder.displaced_by ||
-	    r->succession.stopping)
+	    r->succession.stopping || v->wide != !!r->table.widened)
 		return false;
 	/* The number of tolerated failures changes when a new configuration takes effect. */
-	if (v->config && v->delivered + 1 < v->config + PAXOS_WINDOW)
+	if (v->delivered + 1 < v->governs)
 		return false;
 	v->commit = r->commit;
 	v->durable = r->journal.commit.durable;
 	v->delivered = r->delivered;
+	v->pipeline = paxos_pipeline_slots(r);
 	v->open = v->open > r->commit ? v->open : 0;
 	v->peer[r->self].commit = r->commit;
 	return true;

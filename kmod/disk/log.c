@@ -9,7 +9,7 @@
  * A slot may be delivered before its record is durable on this node.  Until then, the journal has
  * either no record of the slot or an older accepted value.  A slot is therefore evicted from
  * memory only when the batch that was being filled at its delivery is durable.  The cache thus
- * grows while the journal lags; RING_SLOTS is its bound.
+ * grows while the journal lags; the size of its ring is the bound.
  *
  * Readers copy a slot under a briefly held spinlock, and the engine advances @oldest under the
  * same lock.  The evicted ring elements then belong to the engine, which puts their buffers and
@@ -22,10 +22,11 @@
 #include <linux/bitmap.h>
 #include <linux/mm.h>
 #include <linux/sched.h>
+#include <linux/slab.h>
 #include <linux/spinlock.h>
-#include <linux/vmalloc.h>
 
 #include "../buf.h"
+#include "../container.h"
 #include "../pins.h"
 #include "log.h"
 #include "private.h"
@@ -37,6 +38,7 @@
  * ahead of delivery, and the PAXOS_CHOSEN_MAX slots that one call delivers.
  */
 #define RING_SLOTS	(4 * PAXOS_LOG_MEMORY)
+#define WIDE_RING_SLOTS	(8 * PAXOS_LOG_MEMORY)	/* for a replica that has grown */
 
 struct cached_slot {
 	struct paxos_entry entry;
@@ -57,15 +59,16 @@ struct paxos_log {
 	struct paxos_tables tables;
 
 	u64 delivered;			/* highest delivered slot; read without a lock */
-	spinlock_t lock;		/* protects @oldest and the cached slots */
+	spinlock_t lock;		/* protects @oldest, @ring and its slots */
 	u64 oldest;			/* oldest cached slot; above @delivered if there is none */
 	/* Slots @oldest to @delivered.  Only the engine may touch the other elements. */
-	struct cached_slot ring[RING_SLOTS];
+	struct cached_slot *ring;
+	u32 ring_slots;
 };
 
 static struct cached_slot *cache_element(struct paxos_log *log, u64 slot)
 {
-	return &log->ring[slot & (RING_SLOTS - 1)];
+	return &log->ring[slot & (log->ring_slots - 1)];
 }
 
 /**
@@ -78,7 +81,7 @@ static struct cached_slot *cache_element(struct paxos_log *log, u64 slot)
  */
 struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 {
-	struct paxos_log *log = __vmalloc(sizeof(*log), GFP_KERNEL_ACCOUNT | __GFP_ZERO);
+	struct paxos_log *log = kzalloc(sizeof(*log), GFP_KERNEL_ACCOUNT);
 
 	BUILD_BUG_ON(RING_SLOTS & (RING_SLOTS - 1));
 	BUILD_BUG_ON(PAXOS_LOG_MEMORY + 2 * PAXOS_BATCH_RECORDS_MAX + PAXOS_CHOSEN_MAX >=
@@ -87,9 +90,13 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 		return NULL;
 	log->slots = paxos_journal_slots(journal);
 	log->noop = kvcalloc(BITS_TO_LONGS(log->slots), sizeof(long), GFP_KERNEL_ACCOUNT);
-	if (!log->noop || paxos_tables_init(&log->tables, paxos_journal_size(journal))) {
+	log->ring_slots = RING_SLOTS;
+	log->ring = paxos_kvmalloc(RING_SLOTS * sizeof(*log->ring), GFP_KERNEL_ACCOUNT);
+	if (!log->noop || !log->ring ||
+	    paxos_tables_init(&log->tables, paxos_journal_size(journal))) {
+		kvfree(log->ring);
 		kvfree(log->noop);
-		vfree(log);
+		kfree(log);
 		return NULL;
 	}
 	log->journal = journal;
@@ -98,6 +105,35 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 	log->delivered = log->first - 1;
 	spin_lock_init(&log->lock);
 	return log;
+}
+
+/**
+ * paxos_log_grow() - make room for the slots that a replica can deliver once it has grown
+ * @log: the group's log
+ *
+ * Called by the engine or by replay, in process context.
+ *
+ * Return: 0 or -ENOMEM.
+ */
+int paxos_log_grow(struct paxos_log *log)
+{
+	struct cached_slot *ring;
+	u64 slot;
+
+	if (log->ring_slots == WIDE_RING_SLOTS)
+		return 0;
+	ring = paxos_kvmalloc(WIDE_RING_SLOTS * sizeof(*ring),
+			      GFP_NOIO | __GFP_NOWARN | paxos_container_current_gfp());
+	if (!ring)
+		return -ENOMEM;
+	for (slot = log->oldest; slot <= log->delivered; slot++)
+		ring[slot % WIDE_RING_SLOTS] = *cache_element(log, slot);
+	spin_lock(&log->lock);
+	swap(log->ring, ring);
+	log->ring_slots = WIDE_RING_SLOTS;
+	spin_unlock(&log->lock);
+	kvfree(ring);
+	return 0;
 }
 
 /**
@@ -111,8 +147,9 @@ void paxos_log_free(struct paxos_log *log)
 	for (; log->oldest <= log->delivered; log->oldest++)
 		paxos_entry_clear(&cache_element(log, log->oldest)->entry);
 	paxos_tables_exit(&log->tables);
+	kvfree(log->ring);
 	kvfree(log->noop);
-	vfree(log);
+	kfree(log);
 }
 
 /*
@@ -185,7 +222,7 @@ void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen,
 	u64 lsn = paxos_journal_next_lsn(log->journal), end;
 
 	evict_slots(log, count);
-	end = min(log->oldest + RING_SLOTS, paxos_log_first(log) + log->slots);
+	end = min(log->oldest + log->ring_slots, paxos_log_first(log) + log->slots);
 	for (; count; count--, chosen++) {
 		if (chosen->slot <= log->delivered)
 			repair_slot(log, chosen);
@@ -261,10 +298,11 @@ static void fill_chosen(const struct paxos_log *log, u64 slot, u64 ballot,
 
 static bool read_memory(struct paxos_log *log, u64 slot, struct paxos_chosen *chosen)
 {
-	const struct cached_slot *cached = cache_element(log, slot);
+	const struct cached_slot *cached;
 	bool found;
 
 	spin_lock(&log->lock);
+	cached = cache_element(log, slot);
 	found = slot >= log->oldest;
 	if (found) {
 		fill_chosen(log, slot, cached->ballot, &cached->entry, chosen);

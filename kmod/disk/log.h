@@ -17,6 +17,7 @@ struct paxos_table;
 #define PAXOS_LOG_MEMORY	1024u
 
 struct paxos_log *paxos_log_new(struct paxos_journal *journal);
+int paxos_log_grow(struct paxos_log *log);
 void paxos_log_free(struct paxos_log *log);
 
 /*

@@ -52,6 +52,7 @@ static int why_error(enum paxos_kind kind, u8 why)
 	case PAXOS_WHY_OVERTAKEN:
 	case PAXOS_WHY_TRIMMED:
 	case PAXOS_WHY_SUPERSEDED:
+	case PAXOS_WHY_UNCERTAIN:
 		return -ESTALE;
 	case PAXOS_WHY_NOT_CHOSEN:
 		return -ERANGE;
@@ -67,6 +68,10 @@ static int why_error(enum paxos_kind kind, u8 why)
 		return -ENOLINK;
 	case PAXOS_WHY_DELIVERED:
 		return -EALREADY;
+	case PAXOS_WHY_DIFFERENT:
+		return -EEXIST;
+	case PAXOS_WHY_LOST:
+		return -EBADSLT;
 	default:
 		return -EINVAL;
 	}
@@ -153,6 +158,13 @@ static __always_inline void count_proposal(struct paxos_group *group,
 		paxos_histogram_add(&group->stats.now.commit, took_us);
 }
 
+/* Is @why a verdict of the log on a proposal?  Such a failure shows that the group works. */
+static bool is_verdict(u8 why)
+{
+	return why == PAXOS_WHY_DELIVERED || why == PAXOS_WHY_DIFFERENT || why == PAXOS_WHY_LOST ||
+	       why == PAXOS_WHY_UNCERTAIN;
+}
+
 /* @now_us is a fresh reading of the clock, because the run may have begun long ago. */
 static __always_inline void finish_at(struct paxos_group *group, struct paxos_request *request,
 				      const struct paxos_answer *answer, u64 now_us)
@@ -174,7 +186,8 @@ static __always_inline void finish_at(struct paxos_group *group, struct paxos_re
 	if (request->kind == PAXOS_KIND_PROPOSE) {
 		count_proposal(group, request, answer, error, now_us);
 		paxos_progress_note(&group->advance.proposals, request->queued_us, now_us,
-				    error == -EALREADY ? 0 : error);
+				    error && is_verdict(answer->why) ? 0 : error);
+		request->window = group->published.view.pipeline;
 	} else if (request->kind == PAXOS_KIND_BARRIER) {
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, !error);
 		paxos_progress_note(&group->advance.barriers, request->queued_us, now_us, error);
@@ -321,7 +334,23 @@ static void why_text(const struct paxos_request *request, char *text)
 			 "the sequence is too old or the client was evicted: outcome unknown");
 		break;
 	case PAXOS_WHY_NOT_FINALIZED:
-		set_text(text, "order needs log format 5: run paxosctl upgrade finalize");
+		set_text(text, "%s: run paxosctl upgrade finalize",
+			 request->ordered ? "order needs log format 5" :
+					    "a condition needs log format 6");
+		break;
+	case PAXOS_WHY_DIFFERENT:
+		set_text(text, "the client has used sequence %llu for another value",
+			 request->sequence);
+		break;
+	case PAXOS_WHY_LOST:
+		if (request->slot)
+			set_text(text, "not appended: the last value is in slot %llu",
+				 request->slot);
+		else
+			set_text(text, "not appended: the log has no value yet");
+		break;
+	case PAXOS_WHY_UNCERTAIN:
+		set_text(text, "the condition failed, but another attempt may win or have won");
 		break;
 	case PAXOS_WHY_GAP:
 		set_text(text,

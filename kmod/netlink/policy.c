@@ -193,13 +193,14 @@ const struct nla_policy paxos_disk_test_policy[PAXOS_A_GROUP + 1] = {
 	[PAXOS_A_GROUP]			= { .type = NLA_STRING },
 };
 
-const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_ORDERED + 1] = {
+const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_AFTER + 1] = {
 	[PAXOS_PROPOSAL_A_VALUE]	= { .type = NLA_BINARY },
 	[PAXOS_PROPOSAL_A_COOKIE]	= { .type = NLA_U64 },
 	[PAXOS_PROPOSAL_A_TIMEOUT_MS]	= { .type = NLA_U32 },
 	[PAXOS_PROPOSAL_A_CLIENT]	= { .type = NLA_U64 },
 	[PAXOS_PROPOSAL_A_SEQUENCE]	= { .type = NLA_U64 },
 	[PAXOS_PROPOSAL_A_ORDERED]	= { .type = NLA_FLAG },
+	[PAXOS_PROPOSAL_A_AFTER]	= { .type = NLA_U64 },
 };
 
 const struct nla_policy paxos_report_request_policy[PAXOS_REPORT_A_UNAPPLIED + 1] = {

@@ -40,7 +40,7 @@ extern const struct nla_policy paxos_channel_open_policy[PAXOS_A_CHANNEL + 1];
 extern const struct nla_policy paxos_channel_send_policy[PAXOS_A_DATA + 1];
 extern const struct nla_policy paxos_claim_report_policy[PAXOS_A_REPORT + 1];
 extern const struct nla_policy paxos_disk_test_policy[PAXOS_A_GROUP + 1];
-extern const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_ORDERED + 1];
+extern const struct nla_policy paxos_proposal_policy[PAXOS_PROPOSAL_A_AFTER + 1];
 extern const struct nla_policy paxos_report_request_policy[PAXOS_REPORT_A_UNAPPLIED + 1];
 
 #endif /* _PAXOS_NETLINK_POLICY_H */

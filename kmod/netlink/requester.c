@@ -501,14 +501,16 @@ static int admit_requests(struct paxos_requester *requester, struct list_head *l
 	const struct nlattr *stream = nlreq->request.kind == PAXOS_KIND_PROPOSE ?
 				      info->attrs[PAXOS_A_STREAM] : NULL;
 	struct netlink_ext_ack *extack = info->extack;
+	u32 limit = READ_ONCE(nlreq->group->published.view.wide) ? PAXOS_INFLIGHT_WIDE_MAX :
+								   PAXOS_INFLIGHT_MAX;
 	int err = -EAGAIN;
 
 	mutex_lock(&requester->lock);
 	if (requester->released)
 		goto unlock;
-	if (requester->inflight + count > PAXOS_INFLIGHT_MAX) {
+	if (requester->inflight + count > limit) {
 		paxos_extack(extack, NULL, "this socket has %u requests in flight; the limit is %u",
-			     requester->inflight, PAXOS_INFLIGHT_MAX);
+			     requester->inflight, limit);
 		err = -ENOBUFS;
 		goto unlock;
 	}

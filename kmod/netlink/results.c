@@ -14,23 +14,36 @@
 #define RESULTS_MAX	64u	/* results per message, for requests without NLM_F_ACK */
 
 /* Size of a successful result, and of the longest one. */
-#define CHOSEN_SIZE	(nla_total_size(0) + nla_total_size(sizeof(u32)) + \
+#define CHOSEN_SIZE	(nla_total_size(0) + 2 * nla_total_size(sizeof(u32)) + \
 			 3 * nla_total_size_64bit(sizeof(u64)))
 #define RESULT_SIZE_MAX	(CHOSEN_SIZE + nla_total_size(PAXOS_MESSAGE_TEXT_MAX + 1))
 
+/* The number of proposals that keeps this node's path busy, if that is more than usual; else 0. */
+static u32 wide_window(const struct paxos_request *request)
+{
+	return request->window > PAXOS_INFLIGHT_MAX ? request->window : 0;
+}
+
 static int put_result_details(struct sk_buff *skb, const struct paxos_request *request)
 {
-	/* With PAXOS_WHY_TRIMMED, the slot is the oldest snapshot that would be accepted. */
-	bool slot = !request->error || request->why == PAXOS_WHY_TRIMMED;
+	/* For a failure, enum paxos_why says what the slot means. */
+	bool slot = !request->error || request->why == PAXOS_WHY_TRIMMED ||
+		    request->why == PAXOS_WHY_DIFFERENT || request->why == PAXOS_WHY_LOST ||
+		    request->why == PAXOS_WHY_UNCERTAIN;
 	char text[PAXOS_MESSAGE_TEXT_MAX + 1];
 
 	if (slot && nla_put_u64_64bit(skb, PAXOS_RESULT_A_SLOT, request->slot, PAXOS_RESULT_A_PAD))
+		return -EMSGSIZE;
+	if (!request->error && wide_window(request) &&
+	    nla_put_u32(skb, PAXOS_RESULT_A_WINDOW, wide_window(request)))
 		return -EMSGSIZE;
 	if (!request->error)
 		return nla_put_u64_64bit(skb, PAXOS_RESULT_A_BALLOT, request->ballot,
 					 PAXOS_RESULT_A_PAD);
 	if (request->why == PAXOS_WHY_DELIVERED &&
-	    nla_put_u64_64bit(skb, PAXOS_RESULT_A_SEQUENCE, request->slot, PAXOS_RESULT_A_PAD))
+	    (nla_put_u64_64bit(skb, PAXOS_RESULT_A_SEQUENCE, request->slot, PAXOS_RESULT_A_PAD) ||
+	     (request->ballot && nla_put_u64_64bit(skb, PAXOS_RESULT_A_CHECKSUM, request->ballot,
+						   PAXOS_RESULT_A_PAD))))
 		return -EMSGSIZE;
 	paxos_outcome_text(request, text);
 	return nla_put_string(skb, PAXOS_RESULT_A_MESSAGE, text);
@@ -84,7 +97,8 @@ static int put_result(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
 {
 	struct nlattr *nest;
 
-	if (!nlreq->request.error && IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
+	if (!nlreq->request.error && !wide_window(&nlreq->request) &&
+	    IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
 		return put_success(skb, nlreq);
 	nest = nla_nest_start(skb, PAXOS_A_RESULT);
 	if (!nest)

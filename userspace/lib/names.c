@@ -63,6 +63,7 @@ const char *name_of_reason(unsigned int value)
 		[PAXOS_REASON_JOURNAL_UNSAVED] = "journal-unsaved",
 		[PAXOS_REASON_JOURNAL_SECOND_COPY] = "journal-second-copy",
 		[PAXOS_REASON_JOURNAL_DELETED] = "journal-deleted",
+		[PAXOS_REASON_HISTORY_DIFFERS] = "history-differs",
 	};
 
 	return value < sizeof(names) / sizeof(*names) && names[value] ? names[value] : "unknown";

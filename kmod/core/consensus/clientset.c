@@ -24,9 +24,10 @@ static bool is_used(const struct paxos_clientset *set, u32 i)
  * Take the first free element for the proposal @sequence of @client.  The caller must store that
  * id in it.  Returns NULL if the first @limit elements are in use.
  */
-struct paxos_outstanding *paxos_clientset_take(struct paxos_clientset *set, u32 limit, u64 client,
+struct paxos_outstanding *paxos_clientset_take(struct paxos_replica *r, u32 limit, u64 client,
 					       u64 sequence)
 {
+	struct paxos_clientset *set = &r->pending.clients;
 	u32 word = 0, i;
 
 	while (!~set->used[word])
@@ -38,26 +39,31 @@ struct paxos_outstanding *paxos_clientset_take(struct paxos_clientset *set, u32 
 	set->used[word] |= 1ull << (i % 64);
 	set->end = port_max(set->end, i + 1);
 	paxos_chain_add(chain_of(set, client, sequence), set->next, i);
-	return &set->element[i];
+	return &paxos_client_elements(r)[i];
 }
 
-/* The first element in use that has @id, or NULL. */
-struct paxos_outstanding *paxos_clientset_find(struct paxos_clientset *set,
-					       const struct paxos_proposal_id *id)
+/* The next element with @id after @previous, which is in use or NULL.  Returns NULL at the end. */
+struct paxos_outstanding *paxos_clientset_find(struct paxos_replica *r,
+					       const struct paxos_proposal_id *id,
+					       const struct paxos_outstanding *previous)
 {
-	u32 link = *chain_of(set, id->incarnation, id->sequence);
+	struct paxos_outstanding *element = paxos_client_elements(r);
+	struct paxos_clientset *set = &r->pending.clients;
+	u32 link = previous ? set->next[previous - element] :
+			      *chain_of(set, id->incarnation, id->sequence);
 
 	for (; link; link = set->next[link - 1])
-		if (paxos_id_equal(&set->element[link - 1].entry.id, id))
-			return &set->element[link - 1];
+		if (paxos_id_equal(&element[link - 1].entry.id, id))
+			return &element[link - 1];
 	return NULL;
 }
 
 /* Free the element @o, which must still have its id. */
-void paxos_clientset_release(struct paxos_clientset *set, const struct paxos_outstanding *o)
+void paxos_clientset_release(struct paxos_replica *r, const struct paxos_outstanding *o)
 {
 	const struct paxos_proposal_id *id = &o->entry.id;
-	u32 i = o - set->element;
+	struct paxos_clientset *set = &r->pending.clients;
+	u32 i = o - paxos_client_elements(r);
 
 	paxos_chain_remove(chain_of(set, id->incarnation, id->sequence), set->next, i);
 	set->used[i / 64] &= ~(1ull << (i % 64));

@@ -59,7 +59,7 @@ bool paxos_faulty_allows(const struct paxos_replica *r, u64 slot)
 /* The slot in which this leader cannot propose because its value is lost; 0 if there is none. */
 u64 paxos_faulty_blocked(const struct paxos_replica *r)
 {
-	if (!paxos_leads(r) || r->proposer.next_slot > r->delivered + PAXOS_WINDOW ||
+	if (!paxos_leads(r) || r->proposer.next_slot > r->delivered + paxos_window(r) ||
 	    paxos_faulty_allows(r, r->proposer.next_slot))
 		return 0;
 	return r->proposer.next_slot;

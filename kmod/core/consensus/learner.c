@@ -94,8 +94,10 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	if (at->entry.type != PAXOS_ENTRY_NOOP && r->pending.unanswered)
 		paxos_pending_delivered(r, chosen, first, fx);
 	r->delivered++;
-	if (chosen->type == PAXOS_ENTRY_CONFIG ||
-	    r->delivered + 1 == r->table.newest.slot + PAXOS_WINDOW)
+	paxos_history_note(r);
+	if (r->wide)
+		paxos_slots_release(r);
+	if (chosen->type == PAXOS_ENTRY_CONFIG || r->delivered + 1 == paxos_newest_governs(r))
 		paxos_membership_changed(r, chosen->type == PAXOS_ENTRY_CONFIG);
 	if (at->faulty && !paxos_repair_add(r, at->slot))
 		r->forgotten = true;
@@ -113,6 +115,7 @@ void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 	while (r->delivered < r->commit && !r->failed && !r->crosscheck.outvoted &&
 	       deliver_next(r, fx))
 		;
+	paxos_pipeline_count(r, fx->chosen + from, fx->chosens - from);
 	paxos_pipeline_earn(r, paxos_share_delivered(r, fx->chosen + from, fx->chosens - from));
 }
 

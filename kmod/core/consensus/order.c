@@ -15,10 +15,20 @@
 /* A proposal that is early more often is left to its timer, so that it cannot fill the journal. */
 #define PROMPT_RETRIES	3u
 
-/* A link is the index of an outstanding proposal plus 1; 0 ends the list. */
+/* A link names an outstanding proposal, also after the replica has grown; 0 ends the list. */
+#define FIRST_CLIENT	(1 + PAXOS_WIDE_DEDUP_WINDOW)
+
+static u16 link_to(struct paxos_replica *r, const struct paxos_outstanding *o)
+{
+	return o->entry.id.client ? FIRST_CLIENT + (o - paxos_client_elements(r)) :
+				    1 + o->entry.id.sequence % PAXOS_WIDE_DEDUP_WINDOW;
+}
+
 static struct paxos_outstanding *follow(struct paxos_replica *r, u16 link)
 {
-	return link ? paxos_outstanding_at(r, link - 1) : NULL;
+	if (link >= FIRST_CLIENT)
+		return &paxos_client_elements(r)[link - FIRST_CLIENT];
+	return link ? paxos_own_at(r, link - 1) : NULL;
 }
 
 /* The ordered proposal that was issued after @o, or the oldest one if @o is NULL. */
@@ -33,8 +43,7 @@ void paxos_order_add(struct paxos_replica *r, struct paxos_outstanding *o)
 {
 	struct paxos_order *order = &r->pending.order;
 	struct paxos_outstanding *last = follow(r, order->last);
-	u16 link = 1 + (o->entry.id.client ? PAXOS_DEDUP_WINDOW + (o - r->pending.clients.element) :
-					     o - r->pending.outstanding);
+	u16 link = link_to(r, o);
 
 	o->order.previous = order->last;
 	*(last ? &last->order.next : &order->first) = link;
@@ -55,12 +64,11 @@ void paxos_order_remove(struct paxos_replica *r, struct paxos_outstanding *o)
 
 /*
  * Must a new ordered proposal wait?  It would be early if it were sent before the retry of a
- * predecessor, and so would its successors for as long as the stream lasts.  Whether the log
- * supports order is unknown until slot 1 is delivered.
+ * predecessor, and so would its successors for as long as the stream lasts.
  */
 bool paxos_order_holds(const struct paxos_replica *r)
 {
-	return !r->table.slot || r->pending.order.early ||
+	return r->pending.order.early ||
 	       (r->pending.unanswered && r->now_us >= r->pending.retry_us);
 }
 
@@ -107,7 +115,7 @@ bool paxos_order_early(struct paxos_replica *r, struct paxos_outstanding *o)
 	if (o->order.early == PROMPT_RETRIES)
 		return true;
 	r->pending.order.early += !o->order.early++;
-	for (i = 0; i < PAXOS_DEDUP_WINDOW + r->pending.clients.end; i++) {
+	for (i = 0; i < paxos_outstanding_end(r); i++) {
 		other = paxos_outstanding_at(r, i);
 		if (other->entry.type && other->sent_us <= o->sent_us &&
 		    precedes(&other->entry.id, &o->entry.id))

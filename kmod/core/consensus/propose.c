@@ -4,12 +4,12 @@
  *
  * This follows sections 2.2 and 3 of Paxos Made Simple.  A new leader first proposes the entries
  * that the promises reported (prepare.c), and fills the gaps between them with no-ops.  It then
- * proposes new values, at most PAXOS_WINDOW slots (the paper's alpha) beyond the last delivered
- * one.  accept.c builds the ACCEPTs, and counts the votes for each slot and ballot (rule 4).
+ * proposes new values, at most a window (the paper's alpha) beyond the last delivered slot.
+ * accept.c builds the ACCEPTs, and counts the votes for each slot and ballot (rule 4).
  *
  * Unlike in the paper, a leader in mode multi proposes one more no-op before any new value, so that
- * its ballot decides a slot even if the group is idle.  It also limits the bytes of its undecided
- * values (pipeline.c).
+ * its ballot decides a slot even if the group is idle.  It also limits the bytes and slots of its
+ * undecided values (pipeline.c).
  *
  * This file owns @r->proposer.  Proposals are made only in the flush, so that the values of many
  * steps share one ACCEPT and one journal write.
@@ -105,9 +105,9 @@ static struct paxos_entry recovered_entry(struct paxos_replica *r, u64 slot)
  */
 static bool may_propose(struct paxos_replica *r, const struct paxos_effects *fx)
 {
-	return r->proposer.next_slot <= r->delivered + PAXOS_WINDOW &&
+	return r->proposer.next_slot <= r->delivered + paxos_window(r) &&
 	       r->proposer.open_bytes < r->proposer.open_limit &&
-	       (r->proposer.open_bytes < PAXOS_OPEN_BYTES || paxos_pipeline_may_widen(r, fx)) &&
+	       (r->proposer.open_bytes < PAXOS_OPEN_BYTES || paxos_pipeline_admits_bytes(r, fx)) &&
 	       paxos_is_majority(r, r->proposer.next_slot, r->phase1.promises) &&
 	       paxos_faulty_allows(r, r->proposer.next_slot);
 }
@@ -239,38 +239,19 @@ static bool propose_in_turn(struct paxos_replica *r, struct paxos_effects *fx,
 	return false;
 }
 
-/* Does a configuration that was replaced still govern the next slot? */
-static bool needs_filler(const struct paxos_replica *r)
-{
-	const struct paxos_config *newest = &r->table.newest;
-
-	return newest->slot && r->proposer.next_slot < newest->slot + PAXOS_WINDOW;
-}
-
 /*
- * Rule 13: after a CONFIG, fill the old configuration's remaining slots with no-ops.  The old
+ * Rule 13: after a CONFIG, the old configuration's remaining slots are filled with no-ops.  The old
  * members are needed until all of those slots are chosen, which takes longer with large values.
  */
-static bool propose_filler(struct paxos_replica *r, struct paxos_effects *fx,
-			   struct paxos_accepts *a)
+static bool needs_filler(const struct paxos_replica *r)
 {
-	struct paxos_entry filler;
-
-	if (!needs_filler(r))
-		return false;
-	filler = paxos_noop(r);
-	return propose_entry(r, fx, a, &filler);
+	return r->proposer.next_slot < paxos_newest_governs(r);
 }
 
-/* If the log format is due to be raised, propose the no-op that raises it (noop.c). */
-static bool propose_format(struct paxos_replica *r, struct paxos_effects *fx,
-			   struct paxos_accepts *a)
+static bool propose_noop(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a)
 {
-	struct paxos_entry noop;
+	struct paxos_entry noop = paxos_noop(r);
 
-	if (!paxos_noop_raises_format(r))
-		return false;
-	noop = paxos_noop(r);
 	return propose_entry(r, fx, a, &noop);
 }
 
@@ -287,7 +268,12 @@ static bool propose_next(struct paxos_replica *r, struct paxos_effects *fx, stru
 		entry = recovered_entry(r, r->proposer.next_slot);
 		return !lacks_space(r, fx, entry.type) && propose_entry(r, fx, a, &entry);
 	}
-	return propose_format(r, fx, a) || propose_filler(r, fx, a) || propose_in_turn(r, fx, a);
+	if (paxos_noop_raises_format(r))
+		return r->proposer.next_slot == r->delivered + 1 && propose_noop(r, fx, a);
+	if (needs_filler(r) || paxos_noop_widens(r))
+		return propose_noop(r, fx, a);
+	return (r->proposer.next_slot <= r->delivered + PAXOS_PIPELINE_MIN ||
+		paxos_pipeline_admits_slot(r, fx)) && propose_in_turn(r, fx, a);
 }
 
 /* Is there anything to propose in the next slot, whether or not the window allows it? */
@@ -297,7 +283,8 @@ bool paxos_propose_has_next(const struct paxos_replica *r)
 
 	return r->turns.members || paxos_pending_next(r) ||
 	       r->proposer.noop_due || r->proposer.next_slot <= r->phase1.reported_slot ||
-	       (at && at->chosen) || needs_filler(r) || paxos_noop_raises_format(r);
+	       (at && at->chosen) || needs_filler(r) || paxos_noop_raises_format(r) ||
+	       paxos_noop_widens(r);
 }
 
 /*
@@ -359,4 +346,5 @@ void paxos_propose_stop(struct paxos_replica *r)
 	p->open_bytes = 0;
 	r->deferred = (struct paxos_deferred) {};
 	p->noop_due = false;
+	r->pipeline.asked = false;
 }

@@ -193,7 +193,7 @@ static bool repair_from_memory(struct paxos_replica *r, u64 slot, struct paxos_e
  */
 u64 paxos_replica_damaged(const struct paxos_replica *r, u64 *first)
 {
-	u64 slot = r->delivered + PAXOS_AHEAD, count = r->repair.count;
+	u64 slot = r->delivered + paxos_ahead(r), count = r->repair.count;
 	const struct paxos_slot *at;
 
 	*first = 0;

@@ -11,7 +11,8 @@
  * Each member gets an equal part of PAXOS_SHARED.  It adds its own entries among the last one to
  * two windows of the log, so that a node which is the only busy one can fill the window in a group
  * of any size.  The sum of the shares is thus at most PAXOS_SHARED and two windows.  It can be more
- * for a moment, because a share that shrinks takes no value back.
+ * for a moment, because a share that shrinks takes no value back.  These are narrow windows.  A
+ * node on a long path also gets the further slots of its pipeline.
  *
  * Agreement does not depend on any of this.  This file owns @r->share.
  */
@@ -49,7 +50,9 @@ bool paxos_replica_share_used(struct paxos_replica *r)
 		    PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
 	u64 bytes = p->waiting_bytes + p->unanswered_bytes;
 
-	if (waiting == PAXOS_WAITING_MAX || waiting + p->unanswered >= share)
+	if (waiting == PAXOS_WAITING_MAX ||
+	    (waiting + p->unanswered >= share &&
+	     waiting + p->unanswered >= share + paxos_pipeline_slots(r) - PAXOS_WINDOW))
 		return true;
 	share = port_min(share, 2 * PAXOS_WINDOW);
 	return !paxos_pipeline_has_room(r, bytes * PAXOS_WINDOW / share);

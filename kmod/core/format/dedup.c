@@ -10,22 +10,50 @@
  */
 #include "table.h"
 
+u32 paxos_dedup_window(const struct paxos_dedup *s)
+{
+	return s->wide ? PAXOS_WIDE_DEDUP_WINDOW : PAXOS_DEDUP_WINDOW;
+}
+
 static bool window_test(const struct paxos_dedup *s, u64 sequence)
 {
-	u64 at = sequence % PAXOS_DEDUP_WINDOW;
+	u32 at = sequence & (paxos_dedup_window(s) - 1);
 
 	return s->delivered[at / 64] >> (at % 64) & 1;
 }
 
 static void window_assign(struct paxos_dedup *s, u64 sequence, bool on)
 {
-	u64 at = sequence % PAXOS_DEDUP_WINDOW;
+	u32 at = sequence & (paxos_dedup_window(s) - 1);
 	u64 bit = 1ull << (at % 64);
 
 	if (on)
 		s->delivered[at / 64] |= bit;
 	else
 		s->delivered[at / 64] &= ~bit;
+}
+
+/*
+ * Raise @s->through as far as possible.  The sequence numbers below the window count as delivered,
+ * because a node issues one only after the one a window lower is delivered.
+ */
+void paxos_dedup_advance(struct paxos_dedup *s)
+{
+	s->through = port_max(s->through, s->newest - port_min(s->newest, paxos_dedup_window(s)));
+	while (s->through < s->newest && window_test(s, s->through + 1))
+		s->through++;
+}
+
+/* Switch to the window of log format 6.  What was below the old window counts as delivered. */
+void paxos_dedup_widen(struct paxos_dedup *s)
+{
+	const struct paxos_dedup old = *s;
+	u64 sequence;
+
+	s->wide = true;
+	memset(s->delivered, 0xff, sizeof(s->delivered));
+	for (sequence = s->through + 1; sequence <= s->newest; sequence++)
+		window_assign(s, sequence, window_test(&old, sequence));
 }
 
 /*
@@ -36,7 +64,7 @@ static bool is_superseded(const struct paxos_dedup *s, const struct paxos_propos
 {
 	if (id->incarnation != s->incarnation)
 		return id->incarnation < s->incarnation;
-	return id->nonce != s->nonce || id->sequence + PAXOS_DEDUP_WINDOW <= s->newest;
+	return id->nonce != s->nonce || id->sequence + paxos_dedup_window(s) <= s->newest;
 }
 
 /* True if proposal @id was delivered or can never be delivered. */
@@ -48,31 +76,13 @@ bool paxos_dedup_delivered(const struct paxos_dedup *s, const struct paxos_propo
 	       window_test(s, id->sequence);
 }
 
-/*
- * True if all lower sequence numbers of @id's incarnation were delivered.  Those below the window
- * were, because a node issues a sequence number only after the one a window lower is delivered.
- */
+/* True if all lower sequence numbers of @id's incarnation were delivered. */
 bool paxos_dedup_is_next(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
-	u64 at = s->newest < PAXOS_DEDUP_WINDOW ? 1 : s->newest - PAXOS_DEDUP_WINDOW + 1;
-	u64 all = ~0ull;
-	unsigned int i;
-
-	if (id->incarnation != s->incarnation)
-		return id->sequence == 1;
-	if (id->sequence > s->newest + 1)
-		return false;
-	for (i = 0; i < ARRAY_SIZE(s->delivered); i++)
-		all &= s->delivered[i];
-	if (all == ~0ull)
-		return true;
-	for (; at < id->sequence; at++)
-		if (!window_test(s, at))
-			return false;
-	return true;
+	return id->sequence <= (id->incarnation == s->incarnation ? s->through : 0) + 1;
 }
 
-/* The slow path of paxos_dedup_deliver(): @id is out of order or from another session. */
+/* The slow path of paxos_dedup_deliver(): there is a gap, or @id is from another session. */
 static port_rare bool deliver_slow_path(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (paxos_dedup_delivered(s, id))
@@ -80,15 +90,17 @@ static port_rare bool deliver_slow_path(struct paxos_dedup *s, const struct paxo
 	if (id->incarnation != s->incarnation)
 		*s = (struct paxos_dedup) {
 			.node = s->node,
+			.wide = s->wide,
 			.incarnation = id->incarnation,
 			.nonce = id->nonce,
 			.newest = id->sequence - 1,
 		};
-	if (id->sequence - s->newest > PAXOS_DEDUP_WINDOW && id->sequence > s->newest)
-		s->newest = id->sequence - PAXOS_DEDUP_WINDOW;
+	if (id->sequence > s->newest + paxos_dedup_window(s))
+		s->newest = id->sequence - paxos_dedup_window(s);
 	while (s->newest < id->sequence)
 		window_assign(s, ++s->newest, false);
 	window_assign(s, id->sequence, true);
+	paxos_dedup_advance(s);
 	return true;
 }
 
@@ -98,9 +110,10 @@ static port_rare bool deliver_slow_path(struct paxos_dedup *s, const struct paxo
  */
 bool paxos_dedup_deliver(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
-	if (id->sequence != s->newest + 1 || id->incarnation != s->incarnation ||
-	    id->nonce != s->nonce)
+	if (id->sequence != s->newest + 1 || s->through != s->newest ||
+	    id->incarnation != s->incarnation || id->nonce != s->nonce)
 		return deliver_slow_path(s, id);
 	window_assign(s, ++s->newest, true);
+	s->through++;
 	return true;
 }

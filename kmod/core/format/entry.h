@@ -31,7 +31,14 @@ struct paxos_value {
 	struct paxos_buf *buf;
 	const u8 *data;
 	u32 length;
+	u32 crc;			/* from the record's tag, even without @data; 0: none */
 };
+
+/* The nonzero checksum of @value, which may be lost (rule 14). */
+static inline u32 paxos_value_checksum(const struct paxos_value *value)
+{
+	return (value->crc || !value->data ? value->crc : port_crc(value->data, value->length)) ?: 1;
+}
 
 /*
  * The identity of a proposal: its proposer and a sequence number.  The proposer is either one
@@ -51,11 +58,28 @@ struct paxos_entry {
 	struct paxos_value value;
 	u8 type;			/* enum paxos_entry_type; 0: no entry */
 	bool ordered;			/* see paxos_table_is_early() */
+	u64 condition : 48;		/* 1 + the slot that it names (rule 15); 0: none */
 };
 
 static inline u8 paxos_entry_flags(const struct paxos_entry *entry)
 {
-	return entry->id.client * PAXOS_ENTRY_CLIENT | entry->ordered * PAXOS_ENTRY_ORDERED;
+	return entry->id.client * PAXOS_ENTRY_CLIENT | entry->ordered * PAXOS_ENTRY_ORDERED |
+	       (entry->condition ? PAXOS_ENTRY_CONDITIONAL : 0);
+}
+
+/* The slot that a conditional @entry names; 0 for any other entry. */
+static inline u64 paxos_entry_after(const struct paxos_entry *entry)
+{
+	return entry->condition ? (u64)entry->condition - 1 : 0;
+}
+
+/* Make @entry conditional on a slot in its encoded form.  Returns false if that is too high. */
+static inline bool paxos_entry_read_after(struct paxos_entry *entry, __le16 high, __le32 low)
+{
+	u64 after = (u64)le16_to_cpu(high) << 32 | le32_to_cpu(low);
+
+	entry->condition = after + 1;
+	return after <= PAXOS_AFTER_MAX;
 }
 
 static inline bool paxos_id_equal(const struct paxos_proposal_id *a,
@@ -74,7 +98,7 @@ static inline bool paxos_entry_equal(const struct paxos_entry *a, const struct p
 {
 	return a->type == b->type && paxos_id_equal(&a->id, &b->id) &&
 	       a->id.origin == b->id.origin && a->ordered == b->ordered &&
-	       a->value.length == b->value.length &&
+	       a->condition == b->condition && a->value.length == b->value.length &&
 	       (!a->value.data || !b->value.data ||
 		!memcmp(a->value.data, b->value.data, a->value.length));
 }
@@ -122,6 +146,8 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 
 	if (!id->origin || (entry->ordered && entry->type != PAXOS_ENTRY_VALUE))
 		return false;
+	if (entry->condition && (entry->ordered || entry->type != PAXOS_ENTRY_VALUE))
+		return false;
 	/* A client proposes only values, and has a nonzero id and no nonce. */
 	if (id->client && (entry->type != PAXOS_ENTRY_VALUE || !id->incarnation || id->nonce))
 		return false;
@@ -137,7 +163,8 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 /*
  * Decode the next entry from @reader.  The value is not copied: it points into @buf, and no
  * reference is taken.  Returns false if the input is too short or has an unknown flag.
- * paxos_entry_valid() makes the remaining checks.
+ * paxos_entry_valid() makes the remaining checks.  The header lacks the slot that a conditional
+ * entry names, so the caller must add that with paxos_entry_read_after().
  */
 static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_reader *reader,
 				    struct paxos_buf *buf)
@@ -155,12 +182,14 @@ static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_read
 	entry->value.buf = value ? buf : NULL;
 	entry->value.data = value ? data : NULL;
 	entry->value.length = value;
+	entry->value.crc = 0;
 	entry->id.incarnation = le64_to_cpu(packed->hdr.incarnation);
 	entry->id.nonce = le64_to_cpu(packed->hdr.nonce);
 	entry->id.sequence = le64_to_cpu(packed->hdr.sequence);
 	entry->id.origin = le16_to_cpu(packed->hdr.origin);
 	entry->id.client = packed->hdr.flags & PAXOS_ENTRY_CLIENT;
 	entry->ordered = packed->hdr.flags & PAXOS_ENTRY_ORDERED;
+	entry->condition = !!(packed->hdr.flags & PAXOS_ENTRY_CONDITIONAL);
 	entry->type = packed->hdr.type;
 	return true;
 }

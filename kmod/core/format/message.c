@@ -89,14 +89,17 @@ static inline bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf
 		return false;
 	item->slot = le64_to_cpu(packed->wire.slot);
 	item->ballot = le64_to_cpu(packed->wire.ballot);
-	item->flags = le32_to_cpu(packed->wire.flags);
+	item->flags = le16_to_cpu(packed->wire.flags);
 	if (item->flags & PAXOS_ITEM_FAULTY) {
 		item->mark = le32_to_cpu(packed->wire.mark);
 		item->entry = none;
 		return true;
 	}
 	item->mark = 0;
-	return paxos_entry_read(&item->entry, reader, buf);
+	return paxos_entry_read(&item->entry, reader, buf) &&
+	       (!item->entry.condition ||
+		paxos_entry_read_after(&item->entry, packed->wire.after_high,
+				       packed->wire.after_low));
 }
 
 static bool next_range(struct paxos_reader *reader, struct paxos_item *item)
@@ -278,12 +281,18 @@ bool paxos_writer_entry(struct paxos_writer *writer, const struct paxos_item *it
 	packed->wire = (struct paxos_wire_entry) {
 		.slot = cpu_to_le64(item->slot),
 		.ballot = cpu_to_le64(item->ballot),
-		.flags = cpu_to_le32(item->flags),
+		.flags = cpu_to_le16(item->flags),
 	};
-	if (!faulty)
-		paxos_entry_encode((u8 *)(packed + 1), &item->entry);
-	else if (item->entry.type)
-		packed->wire.mark = cpu_to_le32(paxos_entry_mark(&item->entry));
+	if (faulty) {
+		if (item->entry.type)
+			packed->wire.mark = cpu_to_le32(paxos_entry_mark(&item->entry));
+		return true;
+	}
+	if (item->entry.condition) {
+		packed->wire.after_high = cpu_to_le16(paxos_entry_after(&item->entry) >> 32);
+		packed->wire.after_low = cpu_to_le32((u32)paxos_entry_after(&item->entry));
+	}
+	paxos_entry_encode((u8 *)(packed + 1), &item->entry);
 	return true;
 }
 

@@ -22,6 +22,21 @@ void paxos_table_first(struct paxos_table *t, const struct paxos_config *config)
 		t->dedup[i].node = config->member[i].node;
 }
 
+/*
+ * Put @t, a table without entries or clients, at @slot in @log_format.  This stands in for a table
+ * that a salvage has lost, so the slot of the last value is only an upper bound.
+ */
+void paxos_table_skip(struct paxos_table *t, u64 slot, u8 log_format)
+{
+	unsigned int i;
+
+	t->slot = slot;
+	t->last_value = slot;
+	t->log_format = log_format;
+	for (i = 0; i < t->dedups; i++)
+		t->dedup[i].wide = log_format >= PAXOS_LOG_FORMAT_CHECKED;
+}
+
 bool paxos_table_removed(const struct paxos_table *t, u16 node)
 {
 	unsigned int i;
@@ -30,6 +45,11 @@ bool paxos_table_removed(const struct paxos_table *t, u16 node)
 		if (t->removed[i] == node)
 			return true;
 	return false;
+}
+
+static bool is_checked(const struct paxos_table *t)
+{
+	return t->log_format >= PAXOS_LOG_FORMAT_CHECKED;
 }
 
 /* ---- origins ---- */
@@ -119,8 +139,7 @@ static bool config_may_follow(const struct paxos_table *t, const struct paxos_co
 	int at;
 
 	/* Refuse if another change was chosen first, or the last one is not yet in effect. */
-	if (base != t->newest.slot ||
-	    (t->newest.slot && t->slot < t->newest.slot + PAXOS_WINDOW) ||
+	if (base != t->newest.slot || t->slot < paxos_table_governs(t, &t->newest) ||
 	    !disks_unique(config))
 		return false;
 	for (i = 0; i < config->members; i++) {
@@ -168,6 +187,7 @@ static void update_dedups(struct paxos_table *t)
 			continue;
 		t->dedup[t->dedups++] = (struct paxos_dedup) {
 			.node = t->newest.member[i].node,
+			.wide = is_checked(t),
 		};
 		sort_last_dedup(t);
 	}
@@ -192,60 +212,90 @@ static port_rare bool apply_config(struct paxos_table *t, const struct paxos_ent
 	return true;
 }
 
-/* Use @log_format from the next slot on, unless the log already has a newer format. */
-static void raise_format(struct paxos_table *t, u64 log_format)
-{
-	if (t->log_format < 2 && log_format >= 2)
-		paxos_clients_clear_filter(t);
-	t->log_format = port_max((u64)t->log_format, log_format);
-}
-
-static port_rare void set_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
+static void set_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
 {
 	__le64 seed[2] = { cpu_to_le64(id->incarnation), cpu_to_le64(id->nonce) };
 
 	memcpy(t->seed, seed, sizeof(t->seed));
 }
 
-/*
- * Record proposal @id as delivered in slot @t->slot.  Returns false if it must be a no-op instead;
- * for a client's duplicate, *@first is then the slot of the earlier delivery, if known.
- */
-static bool deliver_proposal(struct paxos_table *t, const struct paxos_proposal_id *id, u64 *first)
+/* Apply the FORMAT entry with @id (include/paxos/disk.h).  It never lowers the format. */
+static port_rare void apply_format(struct paxos_table *t, const struct paxos_proposal_id *id)
 {
-	struct paxos_dedup *dedup;
+	unsigned int i;
 
-	if (!id->client) {
-		dedup = find_dedup(t, id->origin);
-		return dedup && paxos_dedup_deliver(dedup, id);
+	if (t->log_format < 2 && id->sequence >= 2)
+		paxos_clients_clear_filter(t);
+	if (is_checked(t) && id->nonce == 1 && !t->widened)
+		t->widened = t->slot;
+	if (!is_checked(t) && id->sequence >= PAXOS_LOG_FORMAT_CHECKED) {
+		/* In slot 1, the field is part of the seed. */
+		t->last_value = port_min(id->incarnation, t->slot - 1);
+		for (i = 0; i < t->dedups; i++)
+			paxos_dedup_widen(&t->dedup[i]);
 	}
-	if (paxos_client_delivered(t, id, first))
-		return false;
-	paxos_client_deliver(t, id);
+	t->log_format = port_max((u64)t->log_format, id->sequence);
+	if (t->slot == 1 && t->log_format >= PAXOS_LOG_FORMAT_SEED)
+		set_seed(t, id);
+}
+
+/* Rule 15: is @entry conditional on another slot than that of the last value? */
+static bool loses(const struct paxos_table *t, const struct paxos_entry *entry)
+{
+	return entry->condition && paxos_entry_after(entry) != t->last_value;
+}
+
+/* Record a client's @entry, and return true, unless it is a no-op in slot @t->slot. */
+static bool apply_client(struct paxos_table *t, const struct paxos_entry *entry, u32 checksum,
+			 u64 *first)
+{
+	if (loses(t, entry) || !paxos_client_deliver_next(t, &entry->id, checksum)) {
+		if (paxos_client_delivered(t, &entry->id, first) || loses(t, entry) ||
+		    paxos_table_is_early(t, entry))
+			return false;
+		paxos_client_deliver(t, &entry->id, checksum);
+	}
+	*first = t->slot;
 	return true;
+}
+
+/* The same for the entry of a node.  It may use up its id and still be a no-op. */
+static bool apply_node(struct paxos_table *t, const struct paxos_entry *entry, u64 *first)
+{
+	struct paxos_dedup *dedup = find_dedup(t, entry->id.origin);
+
+	if (!dedup || (entry->ordered && !paxos_dedup_is_next(dedup, &entry->id)) ||
+	    !paxos_dedup_deliver(dedup, &entry->id))
+		return false;
+	*first = t->slot;
+	return entry->type == PAXOS_ENTRY_CONFIG ? apply_config(t, entry) : !loses(t, entry);
+}
+
+/* Rule 16: this may use only what is the same on all nodes, even if the value is lost. */
+static void extend_history(struct paxos_table *t, const struct paxos_proposal_id *id, u32 checksum)
+{
+	t->history = paxos_mix(t->history ^ t->slot ^ (u64)checksum << 32) ^
+		     paxos_mix(id->incarnation ^ id->nonce) ^ id->sequence;
 }
 
 u8 paxos_table_apply(struct paxos_table *t, const struct paxos_entry *entry, u64 *first)
 {
+	u32 checksum;
+
 	t->slot++;
 	*first = 0;
-	if (entry->type == PAXOS_ENTRY_FORMAT) {
-		raise_format(t, entry->id.sequence);
-		if (t->slot == 1 && t->log_format >= PAXOS_LOG_FORMAT_SEED)
-			set_seed(t, &entry->id);
+	if (entry->type == PAXOS_ENTRY_FORMAT)
+		apply_format(t, &entry->id);
+	if (entry->type == PAXOS_ENTRY_FORMAT || entry->type == PAXOS_ENTRY_NOOP)
 		return PAXOS_ENTRY_NOOP;
-	}
-	if (entry->id.client && entry->type == PAXOS_ENTRY_VALUE &&
-	    paxos_client_deliver_next(t, &entry->id)) {
-		*first = t->slot;
-		return PAXOS_ENTRY_VALUE;
-	}
-	if (entry->type == PAXOS_ENTRY_NOOP || paxos_table_is_early(t, entry) ||
-	    !deliver_proposal(t, &entry->id, first))
+	checksum = is_checked(t) ? paxos_value_checksum(&entry->value) : 0;
+	if (!(entry->id.client ? apply_client(t, entry, checksum, first) :
+				 apply_node(t, entry, first)))
 		return PAXOS_ENTRY_NOOP;
-	*first = t->slot;
-	if (entry->type == PAXOS_ENTRY_CONFIG && !apply_config(t, entry))
-		return PAXOS_ENTRY_NOOP;
+	if (entry->type == PAXOS_ENTRY_VALUE)
+		t->last_value = t->slot;
+	if (checksum)
+		extend_history(t, &entry->id, checksum);
 	return entry->type;
 }
 
@@ -260,6 +310,13 @@ static u8 *put_bytes(u8 *at, const void *data, u32 length)
 static u8 *put64(u8 *at, u64 value)
 {
 	__le64 wire = cpu_to_le64(value);
+
+	return put_bytes(at, &wire, sizeof(wire));
+}
+
+static u8 *put32(u8 *at, u32 value)
+{
+	__le32 wire = cpu_to_le32(value);
 
 	return put_bytes(at, &wire, sizeof(wire));
 }
@@ -281,13 +338,17 @@ static u8 *put_config(u8 *at, const struct paxos_config *config)
 	return at + 2 + length;
 }
 
-#define DEDUP_BYTES	(2 + 3 * 8 + PAXOS_DEDUP_WINDOW / 8)
-#define CLIENT_BYTES	(3 * 8 + PAXOS_CLIENT_WINDOW * 8)
+/* @checked is true from log format 6 on. */
+#define CHECKED_BYTES	(4 * 8)
+#define DEDUP_BYTES(checked) \
+	(2 + 3 * 8 + ((checked) ? PAXOS_WIDE_DEDUP_WINDOW : PAXOS_DEDUP_WINDOW) / 8)
+#define CLIENT_BYTES(checked) \
+	(3 * 8 + PAXOS_CLIENT_WINDOW * 8 + ((checked) ? PAXOS_CLIENT_WINDOW * 4 + 4 + 8 : 0))
 #define EVICTED_BYTES	(8 + PAXOS_EVICTED_MAX * PAXOS_EVICTED_BYTES)
 
 static_assert(2 * 8 + 16 + 2 * (2 + PAXOS_CONFIG_SIZE_MAX) + 2 + 2 * PAXOS_REMOVED_MAX +
-	      2 + PAXOS_NODES_MAX * DEDUP_BYTES + 2 + PAXOS_CLIENTS_MAX * CLIENT_BYTES +
-	      EVICTED_BYTES <= PAXOS_TABLE_SIZE_MAX, "any table fits");
+	      2 + PAXOS_NODES_MAX * DEDUP_BYTES(true) + 2 + PAXOS_CLIENTS_MAX * CLIENT_BYTES(true) +
+	      CHECKED_BYTES + EVICTED_BYTES <= PAXOS_TABLE_SIZE_MAX, "any table fits");
 static_assert(EVICTED_BYTES >= PAXOS_FILTER_BITS / 8, "with a filter, too");
 
 /*
@@ -314,14 +375,33 @@ u32 paxos_table_size(const struct paxos_table *t)
 {
 	u32 size = 8 + 2 * (2 + sizeof(struct paxos_config_hdr)) +
 		   (t->older.members + t->newest.members) * sizeof(struct paxos_config_node) +
-		   2 + 2 * t->removed_count + 2 + t->dedups * DEDUP_BYTES +
-		   2 + t->clients * CLIENT_BYTES;
+		   2 + 2 * t->removed_count + 2 + t->dedups * DEDUP_BYTES(is_checked(t)) +
+		   2 + t->clients * CLIENT_BYTES(is_checked(t));
 
 	if (t->log_format < 2)
 		return size + PAXOS_FILTER_BITS / 8;
 	if (t->log_format >= PAXOS_LOG_FORMAT_SEED)
 		size += sizeof(t->seed);
+	if (is_checked(t))
+		size += CHECKED_BYTES;
 	return size + 8 + 8 + port_min(t->evictions, PAXOS_EVICTED_MAX) * PAXOS_EVICTED_BYTES;
+}
+
+static u8 *put_client(u8 *at, const struct paxos_client *client, bool checked)
+{
+	unsigned int i;
+
+	at = put64(at, client->client);
+	at = put64(at, client->used);
+	at = put64(at, client->newest);
+	for (i = 0; i < PAXOS_CLIENT_WINDOW; i++)
+		at = put64(at, client->slot[i]);
+	if (!checked)
+		return at;
+	for (i = 0; i < PAXOS_CLIENT_WINDOW; i++)
+		at = put32(at, client->checksum[i]);
+	at = put32(at, client->first_checksum);
+	return put64(at, client->stream);
 }
 
 /* Encode @t into @out, which must hold paxos_table_size() bytes.  Returns the length. */
@@ -335,6 +415,12 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 	at = put64(at, t->slot);
 	if (t->log_format >= PAXOS_LOG_FORMAT_SEED)
 		at = put_bytes(at, t->seed, sizeof(t->seed));
+	if (is_checked(t)) {
+		at = put64(at, t->widened);
+		at = put64(at, t->history);
+		at = put64(at, t->last_value);
+		at = put64(at, t->forgotten_through);
+	}
 	at = put_config(at, &t->older);
 	at = put_config(at, &t->newest);
 	at = put16(at, t->removed_count);
@@ -346,17 +432,12 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 		at = put64(at, t->dedup[i].incarnation);
 		at = put64(at, t->dedup[i].nonce);
 		at = put64(at, t->dedup[i].newest);
-		for (k = 0; k < PAXOS_DEDUP_WINDOW / 64; k++)
+		for (k = 0; k < paxos_dedup_window(&t->dedup[i]) / 64; k++)
 			at = put64(at, t->dedup[i].delivered[k]);
 	}
 	at = put16(at, t->clients);
-	for (i = 0; i < t->clients; i++) {
-		at = put64(at, t->client[i].client);
-		at = put64(at, t->client[i].used);
-		at = put64(at, t->client[i].newest);
-		for (k = 0; k < PAXOS_CLIENT_WINDOW; k++)
-			at = put64(at, t->client[i].slot[k]);
-	}
+	for (i = 0; i < t->clients; i++)
+		at = put_client(at, &t->client[i], is_checked(t));
 	return put_evicted(at, t) - out;
 }
 
@@ -380,6 +461,14 @@ static u64 get64(struct reader *r)
 	return le64_to_cpu(wire);
 }
 
+static u32 get32(struct reader *r)
+{
+	__le32 wire;
+
+	get_bytes(r, &wire, sizeof(wire));
+	return le32_to_cpu(wire);
+}
+
 static u16 get16(struct reader *r)
 {
 	__le16 wire;
@@ -400,6 +489,23 @@ static bool get_config(struct reader *r, struct paxos_config *config)
 	return true;
 }
 
+static void get_client(struct reader *r, struct paxos_client *client, bool checked)
+{
+	unsigned int i;
+
+	client->client = get64(r);
+	client->used = get64(r);
+	client->newest = get64(r);
+	for (i = 0; i < PAXOS_CLIENT_WINDOW; i++)
+		client->slot[i] = get64(r);
+	if (!checked)
+		return;
+	for (i = 0; i < PAXOS_CLIENT_WINDOW; i++)
+		client->checksum[i] = get32(r);
+	client->first_checksum = get32(r);
+	client->stream = get64(r);
+}
+
 static void get_evicted(struct reader *r, struct paxos_table *t)
 {
 	u32 marks, i;
@@ -413,20 +519,27 @@ static void get_evicted(struct reader *r, struct paxos_table *t)
 	get_bytes(r, t->evicted, marks * PAXOS_EVICTED_BYTES);
 }
 
-/* Decode the log format, the slot and the seed.  An unsupported format is stored as 0. */
+/* Decode the fields before the configurations.  An unsupported format is stored as 0. */
 static void get_hdr(struct reader *r, struct paxos_table *t)
 {
 	u64 hdr = get64(r);
 
 	t->log_format = 1;
 	t->slot = hdr;
-	if (!(hdr & VERSIONED))
-		return;
-	hdr -= VERSIONED;
-	t->log_format = hdr > 1 && hdr <= PAXOS_LOG_FORMAT ? hdr : 0;
-	t->slot = get64(r);
+	if (hdr & VERSIONED) {
+		hdr -= VERSIONED;
+		t->log_format = hdr > 1 && hdr <= PAXOS_LOG_FORMAT ? hdr : 0;
+		t->slot = get64(r);
+	}
+	t->last_value = t->slot;
 	if (t->log_format >= PAXOS_LOG_FORMAT_SEED)
 		get_bytes(r, t->seed, sizeof(t->seed));
+	if (!is_checked(t))
+		return;
+	t->widened = get64(r);
+	t->history = get64(r);
+	t->last_value = get64(r);
+	t->forgotten_through = get64(r);
 }
 
 /* ---- validation of a table from a peer or from disk ---- */
@@ -455,7 +568,7 @@ static bool configs_valid(const struct paxos_table *t)
 	if (t->newest.slot > t->slot || t->older.slot > t->newest.slot ||
 	    !disks_unique(&t->newest))
 		return false;
-	if (t->older.slot && t->newest.slot < t->older.slot + PAXOS_WINDOW)
+	if (t->newest.slot < paxos_table_governs(t, &t->older))
 		return false;
 	for (i = 0; i < t->older.members; i++) {
 		member = &t->older.member[i];
@@ -496,7 +609,8 @@ static bool dedups_valid(const struct paxos_table *t)
 
 static bool table_valid(const struct paxos_table *t)
 {
-	return t->slot <= PAXOS_SLOT_LIMIT && removed_valid(t) && configs_valid(t) &&
+	return t->slot <= PAXOS_SLOT_LIMIT && t->widened <= t->slot && t->last_value <= t->slot &&
+	       t->forgotten_through <= t->slot && removed_valid(t) && configs_valid(t) &&
 	       dedups_valid(t) && paxos_clients_valid(t);
 }
 
@@ -523,19 +637,16 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 		t->dedup[i].incarnation = get64(&r);
 		t->dedup[i].nonce = get64(&r);
 		t->dedup[i].newest = get64(&r);
-		for (k = 0; k < PAXOS_DEDUP_WINDOW / 64; k++)
+		t->dedup[i].wide = is_checked(t);
+		for (k = 0; k < paxos_dedup_window(&t->dedup[i]) / 64; k++)
 			t->dedup[i].delivered[k] = get64(&r);
+		paxos_dedup_advance(&t->dedup[i]);
 	}
 	t->clients = get16(&r);
 	if (t->clients > PAXOS_CLIENTS_MAX)
 		return false;
-	for (i = 0; i < t->clients; i++) {
-		t->client[i].client = get64(&r);
-		t->client[i].used = get64(&r);
-		t->client[i].newest = get64(&r);
-		for (k = 0; k < PAXOS_CLIENT_WINDOW; k++)
-			t->client[i].slot[k] = get64(&r);
-	}
+	for (i = 0; i < t->clients; i++)
+		get_client(&r, &t->client[i], is_checked(t));
 	get_evicted(&r, t);
 	paxos_clients_build_index(t);
 	return !r.truncated && !r.rest.left && table_valid(t);

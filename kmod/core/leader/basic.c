@@ -81,13 +81,12 @@ void paxos_basic_abort_round(struct paxos_replica *r)
 /* Is there an undecided slot that this node accepted, or that a change must fill (rule 13)? */
 static bool sees_gap(const struct paxos_replica *r)
 {
-	const struct paxos_config *newest = &r->table.newest;
 	const struct paxos_slot *at;
 	u64 slot;
 
-	if (newest->slot && r->commit + 1 < newest->slot + PAXOS_WINDOW)
+	if (r->commit + 1 < paxos_newest_governs(r))
 		return true;
-	for (slot = r->commit + 1; slot <= r->delivered + PAXOS_AHEAD; slot++) {
+	for (slot = r->commit + 1; slot <= r->delivered + paxos_ahead(r); slot++) {
 		at = paxos_slot_at(r, slot);
 		if (at && at->ballot)
 			return true;

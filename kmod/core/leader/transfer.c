@@ -104,7 +104,7 @@ static void on_transfer_request(struct paxos_replica *r, u16 node)
 static void take_over(struct paxos_replica *r, const struct paxos_message *m,
 		      struct paxos_effects *fx)
 {
-	if (r->ballot || m->ballot < paxos_promised(r) || m->commit > r->commit + PAXOS_WINDOW ||
+	if (r->ballot || m->ballot < paxos_promised(r) || m->commit > r->commit + paxos_window(r) ||
 	    !paxos_may_lead(r) || paxos_disk_hangs(r) || paxos_space_pause_us(r))
 		return;
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(m->ballot));

@@ -13,6 +13,8 @@
  * others continue.  If the evidence is unclear, all of them stop, because not voting is always
  * safe.  A digest remains valid after its sender goes down.
  *
+ * A peer with another history (state/history.c) contradicts this node in the same way.
+ *
  * Deduplication also depends on the member list, so an outvoted node delivers nothing more.  It
  * does not replace its table with a peer's either, because its earlier deliveries may be wrong.
  *
@@ -83,13 +85,22 @@ bool paxos_config_digest_conflicts(const struct paxos_config_digest *a,
 	return slot_a != slot_b || csum_a != csum_b;
 }
 
-/*
- * A digest is sent as an additional disk item with the sender's id and @known clear.  A module that
- * does not support digests ignores such an item.
- */
+/* The history takes the place of the disk's UUID.  It is all zeros before log format 6. */
+struct wire_history {
+	__le32 checksum, milestone;
+	__le64 differs;
+};
+
+/* A digest is sent as an additional disk item with the sender's id and @known clear. */
 void paxos_config_digest_encode(const struct paxos_config_digest *own,
 				struct paxos_watermark *watermark)
 {
+	struct wire_history wire = {
+		.checksum = cpu_to_le32(own->history.checksum),
+		.milestone = cpu_to_le32(own->history.milestone),
+		.differs = cpu_to_le64(own->differs),
+	};
+
 	*watermark = (struct paxos_watermark) {
 		.session_tag = own->voter,
 		.incarnation = own->newest,
@@ -97,6 +108,7 @@ void paxos_config_digest_encode(const struct paxos_config_digest *own,
 		.durable = own->through,
 		.written = own->newest_csum | (u64)own->older_csum << 32,
 	};
+	memcpy(watermark->disk, &wire, sizeof(wire));
 }
 
 /* Extract the digest of node @from from its @hello.  @out->known is false if there is none. */
@@ -104,20 +116,30 @@ void paxos_config_digest_decode(const struct paxos_message *hello, u16 from,
 				struct paxos_config_digest *out)
 {
 	struct paxos_cursor cursor = {};
+	struct wire_history wire;
 	struct paxos_item item;
 
 	*out = (struct paxos_config_digest) {};
-	while (paxos_message_next(hello, &cursor, &item))
-		if (item.slot == from && !item.watermark.known)
-			*out = (struct paxos_config_digest) {
-				.known = true,
-				.voter = item.watermark.session_tag,
-				.through = item.watermark.durable,
-				.newest = item.watermark.incarnation,
-				.older = item.watermark.promised,
-				.newest_csum = item.watermark.written,
-				.older_csum = item.watermark.written >> 32,
-			};
+	while (paxos_message_next(hello, &cursor, &item)) {
+		if (item.slot != from || item.watermark.known)
+			continue;
+		memcpy(&wire, item.watermark.disk, sizeof(wire));
+		*out = (struct paxos_config_digest) {
+			.known = true,
+			.voter = item.watermark.session_tag,
+			.through = item.watermark.durable,
+			.newest = item.watermark.incarnation,
+			.older = item.watermark.promised,
+			.newest_csum = item.watermark.written,
+			.older_csum = item.watermark.written >> 32,
+			.history = {
+				.slot = item.watermark.durable,
+				.checksum = le32_to_cpu(wire.checksum),
+				.milestone = le32_to_cpu(wire.milestone),
+			},
+			.differs = le64_to_cpu(wire.differs),
+		};
+	}
 }
 
 /*
@@ -133,8 +155,11 @@ static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_con
 
 	*slot = 0;
 	for (i = 0; i < r->members; i++) {
-		if (i == r->self || r->peer[i].forgotten ||
-		    !paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &disputed))
+		if (i == r->self || r->peer[i].forgotten)
+			continue;
+		if (r->history.differing & paxos_bit(i))
+			disputed = 0;
+		else if (!paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &disputed))
 			continue;
 		/* A joiner ignores a peer that may belong to a second bootstrap or another log. */
 		if (r->settings.join && !r->confirmed &&
@@ -148,7 +173,7 @@ static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_con
 
 /*
  * The voters that support this node, including itself.  A supporter has a session, and has
- * delivered the disputed slot without dissenting.  A peer that sends no digest counts too.
+ * reached the disputed slots without dissenting.  A peer that sends no digest counts too.
  */
 static u32 find_supporters(const struct paxos_replica *r)
 {
@@ -159,7 +184,7 @@ static u32 find_supporters(const struct paxos_replica *r)
 	for (i = 0; i < r->members; i++) {
 		peer = &r->peer[i];
 		if (peer->session && !peer->forgotten &&
-		    !(r->crosscheck.dissenters & paxos_bit(i)) &&
+		    !(r->crosscheck.dissenters & paxos_bit(i)) && peer->commit >= r->history.slot &&
 		    (!peer->config_digest.known ||
 		     peer->config_digest.through >= r->crosscheck.slot))
 			supporters |= paxos_bit(i);
@@ -190,9 +215,10 @@ void paxos_crosscheck_update(struct paxos_replica *r)
 	struct paxos_config_digest own;
 	bool outvoted;
 
+	paxos_history_update(r);
 	paxos_config_digest_of(&r->table, r->settings.node, &own);
 	r->crosscheck.dissenters = find_dissenters(r, &own, &r->crosscheck.slot);
-	outvoted = r->crosscheck.dissenters && is_outvoted(r);
+	outvoted = r->history.diverged || (r->crosscheck.dissenters && is_outvoted(r));
 	if (outvoted == r->crosscheck.outvoted)
 		return;
 	r->crosscheck.outvoted = outvoted;
@@ -201,7 +227,8 @@ void paxos_crosscheck_update(struct paxos_replica *r)
 		paxos_election_reset_timer(r);
 		return;
 	}
-	paxos_notice(r, PAXOS_NOTICE_OUTVOTED, 0, r->crosscheck.slot, 0);
+	paxos_notice(r, PAXOS_NOTICE_OUTVOTED, 0,
+		     paxos_diverged(r) ? r->history.slot : r->crosscheck.slot, paxos_diverged(r));
 	if (r->role != PAXOS_ROLE_FOLLOWER)
 		paxos_become_follower(r);
 	paxos_acceptor_discard_reply(r);

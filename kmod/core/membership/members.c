@@ -24,8 +24,8 @@ static void forget_votes(struct paxos_replica *r, unsigned int index)
 	u32 others = ~paxos_bit(index);
 	unsigned int i;
 
-	for (i = 0; i < PAXOS_SLOTS; i++)
-		r->slot[i].votes &= others;
+	for (i = 0; i < paxos_ring_size(r); i++)
+		paxos_ring_element(r, i)->votes &= others;
 	r->crosscheck.dissenters &= others;
 	paxos_prepare_forget_member(r, index);
 	paxos_election_forget_member(r, index);
@@ -46,6 +46,7 @@ static void free_index(struct paxos_replica *r, unsigned int index)
 		paxos_barrier_forget_member(r, index);
 	r->member[index] = (struct paxos_member) {};
 	r->peer[index] = (struct paxos_peer) {};
+	paxos_history_update(r);
 }
 
 static bool config_lists(const struct paxos_config *config, u16 node)
@@ -180,7 +181,7 @@ void paxos_members_refresh(struct paxos_replica *r)
 	if (r->complete < t->newest.slot)
 		r->older = quorum_of(r, &t->older);
 	r->voters = r->newest.voters;
-	if (t->newest.slot && r->delivered + 1 < t->newest.slot + PAXOS_WINDOW)
+	if (r->delivered + 1 < paxos_newest_governs(r))
 		r->voters |= r->older.voters;
 	/* A removed node keeps receiving messages until the change is complete. */
 	r->other_members = (r->newest.members | r->older.members) & ~paxos_bit(r->self);

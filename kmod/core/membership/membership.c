@@ -33,16 +33,14 @@ enum phase {
 /* The last slot that the configuration before the newest governs. */
 static u64 last_slot_of_older(const struct paxos_replica *r)
 {
-	const struct paxos_config *newest = &r->table.newest;
-
-	return newest->slot ? newest->slot + PAXOS_WINDOW - 1 : 0;
+	return r->table.newest.slot ? paxos_newest_governs(r) - 1 : 0;
 }
 
 static bool has_durable_commit(const struct paxos_replica *r, unsigned int member, u64 slot)
 {
 	if (member == r->self)
 		return r->journal.commit.durable >= slot;
-	return r->peer[member].watermark.durable >= slot && !r->peer[member].forgotten;
+	return r->peer[member].watermark.durable >= slot && !paxos_is_unreliable(r, member);
 }
 
 /* The members that durably know all slots through @slot as chosen. */
@@ -59,7 +57,7 @@ static u32 durable_members(const struct paxos_replica *r, u64 slot)
 
 /*
  * Rule 13: the change in slot s is complete when a majority of config(s + alpha) durably knows all
- * slots through s + alpha - 1 as chosen, where alpha is PAXOS_WINDOW.  The removed members are not
+ * slots through s + alpha - 1 as chosen, where alpha is the window.  The removed members are not
  * needed after that.
  */
 static bool change_is_complete(const struct paxos_replica *r)

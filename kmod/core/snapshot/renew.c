@@ -29,7 +29,7 @@ u64 paxos_renew_last_recorded(struct paxos_replica *r, u64 limit)
 {
 	u64 slot;
 
-	for (slot = port_min(limit, r->delivered + PAXOS_AHEAD); slot > r->commit; slot--)
+	for (slot = port_min(limit, r->delivered + paxos_ahead(r)); slot > r->commit; slot--)
 		if (recorded_slot(r, slot))
 			return slot;
 	return 0;
@@ -46,7 +46,7 @@ static bool fits_one_batch(struct paxos_replica *r, const struct paxos_effects *
 	struct paxos_slot *at;
 	u64 slot;
 
-	for (slot = r->trim + 1; slot <= r->delivered + PAXOS_AHEAD; slot++) {
+	for (slot = r->trim + 1; slot <= r->delivered + paxos_ahead(r); slot++) {
 		at = recorded_slot(r, slot);
 		if (!at && slot <= r->commit)
 			return false;
@@ -111,7 +111,7 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	if (chosen)
 		rewrite_chosen(r, fx);
 	paxos_replica_rewrite_base(r, fx);
-	for (slot = r->commit + 1; slot <= r->delivered + PAXOS_AHEAD; slot++) {
+	for (slot = r->commit + 1; slot <= r->delivered + paxos_ahead(r); slot++) {
 		at = recorded_slot(r, slot);
 		if (at && at->learned)
 			paxos_record_learned(r, fx, at);

@@ -22,7 +22,8 @@ u16 paxos_health_impairment(const struct paxos_replica *r)
 	if (r->founder.displaced_by)
 		return PAXOS_REASON_ID_IN_USE;
 	if (r->crosscheck.outvoted)
-		return PAXOS_REASON_MEMBERSHIP_CONFLICT;
+		return paxos_diverged(r) ? PAXOS_REASON_HISTORY_DIFFERS :
+					   PAXOS_REASON_MEMBERSHIP_CONFLICT;
 	if (r->snapshot.needed)
 		return PAXOS_REASON_SNAPSHOT_NEEDED;
 	if (!r->confirmed)
@@ -61,7 +62,7 @@ bool paxos_health_quorum(const struct paxos_replica *r)
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (i != r->self && paxos_in_contact(r, i) && !r->peer[i].forgotten)
+		if (i != r->self && paxos_in_contact(r, i) && !paxos_is_unreliable(r, i))
 			in_contact |= paxos_bit(i);
 	return paxos_is_window_majority(r, in_contact);
 }
@@ -102,7 +103,7 @@ void paxos_health_tick(struct paxos_replica *r)
 /*
  * The one test of "caught up": returns 0 if @member has the slots that were chosen an election
  * timeout ago, and otherwise how many it lacks.  The result thus depends on neither the rate nor
- * the distance.  One window is not counted, because a node can vote that far ahead of its log.
+ * the distance.  A narrow window is not counted, because a node can vote that far ahead.
  */
 u64 paxos_health_lag(const struct paxos_replica *r, unsigned int member)
 {

@@ -2,7 +2,7 @@
 /*
  * The ring of slots in memory, and the journal records for changes to them.
  *
- * The ring covers PAXOS_AHEAD slots above the last delivered slot and PAXOS_BEHIND slots up to it.
+ * The ring covers paxos_ahead() slots above the last delivered slot and PAXOS_BEHIND slots up to it.
  * An element is reused only when its old slot is delivered and that slot's record is durable.
  * After that, the old slot can be read only from the journal.
  *
@@ -26,29 +26,43 @@ static void clear_slot(struct paxos_slot *slot)
 	memset((u8 *)slot + half, 0, half);
 }
 
+static void free_slot(struct paxos_slot *slot)
+{
+	paxos_buf_put(slot->entry.value.buf);
+	if (slot->report_ballot)
+		forget_report(slot);
+	clear_slot(slot);
+}
+
 /*
  * Returns slot number @slot, and initializes it if it is not in memory.  Returns NULL if it is
  * trimmed or outside the ring, or if its element cannot be reused yet.
  */
 struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 {
-	struct paxos_slot *at = &r->slot[slot & (PAXOS_SLOTS - 1)];
+	struct paxos_slot *at = paxos_ring_element(r, slot);
 
 	port_keep(at);
 	if (!slot || at->slot == slot)
 		return slot ? at : NULL;
 	/* Rule 6: a trimmed slot must not be created again, because it would appear free. */
-	if (slot <= r->trim || slot > r->delivered + PAXOS_AHEAD ||
+	if (slot <= r->trim || slot > r->delivered + paxos_ahead(r) ||
 	    slot + PAXOS_BEHIND <= r->delivered)
 		return NULL;
 	if (at->slot > slot || !paxos_is_durable(r, at->lsn))
 		return NULL;
-	paxos_buf_put(at->entry.value.buf);
-	if (at->report_ballot)
-		forget_report(at);
-	clear_slot(at);
+	free_slot(at);
 	at->slot = slot;
 	return at;
+}
+
+/* A slot was delivered.  Free an old value as soon as the narrow ring would, to save memory. */
+void paxos_slots_release(struct paxos_replica *r)
+{
+	struct paxos_slot *at = paxos_slot_at(r, r->delivered - PAXOS_SLOTS);
+
+	if (at && paxos_is_durable(r, at->lsn))
+		free_slot(at);
 }
 
 /*
@@ -57,11 +71,11 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
  */
 bool paxos_slots_blocked(const struct paxos_replica *r, u64 last)
 {
-	const struct paxos_slot *at = &r->slot[last & (PAXOS_SLOTS - 1)];
+	const struct paxos_slot *at = paxos_ring_element(r, last);
 
 	if (r->failed || r->crosscheck.outvoted)
 		return false;
-	if (last > r->delivered + PAXOS_AHEAD)
+	if (last > r->delivered + paxos_ahead(r))
 		return r->delivered < r->commit;
 	return at->slot < last && !paxos_is_durable(r, at->lsn);
 }
@@ -89,12 +103,14 @@ void paxos_slot_to_item(const struct paxos_slot *slot, struct paxos_item *item)
 /* Discard the reports and votes of earlier ballots when a new one begins (rule 4). */
 void paxos_slots_forget_reports(struct paxos_replica *r)
 {
+	struct paxos_slot *at;
 	u32 i;
 
-	for (i = 0; i < PAXOS_SLOTS; i++) {
-		forget_report(&r->slot[i]);
-		r->slot[i].votes = 0;
-		r->slot[i].proposed = false;
+	for (i = 0; i < paxos_ring_size(r); i++) {
+		at = paxos_ring_element(r, i);
+		forget_report(at);
+		at->votes = 0;
+		at->proposed = false;
 	}
 }
 
@@ -103,9 +119,9 @@ void paxos_slots_clear(struct paxos_replica *r)
 {
 	u32 i;
 
-	for (i = 0; i < PAXOS_SLOTS; i++) {
-		paxos_entry_clear(&r->slot[i].entry);
-		paxos_entry_clear(&r->slot[i].report);
+	for (i = 0; i < paxos_ring_size(r); i++) {
+		paxos_entry_clear(&paxos_ring_element(r, i)->entry);
+		paxos_entry_clear(&paxos_ring_element(r, i)->report);
 	}
 }
 
@@ -125,7 +141,7 @@ void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 
 /*
  * Note the log format that a recorded @entry switches to or needs, whether or not it is ever
- * chosen.  A lagging node can accept an ordered entry before it has seen the switch.
+ * chosen.  A lagging node can accept an ordered or conditional entry before it sees the switch.
  */
 void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *entry)
 {
@@ -134,6 +150,9 @@ void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *en
 	else if (entry->ordered)
 		r->journal.log_format = port_max((u32)r->journal.log_format,
 						 PAXOS_LOG_FORMAT_ORDER);
+	else if (entry->condition)
+		r->journal.log_format = port_max((u32)r->journal.log_format,
+						 PAXOS_LOG_FORMAT_CHECKED);
 }
 
 /*

@@ -5,16 +5,19 @@
 
 #include "../replica.h"
 
-/* Numbers of slots; each is a power of two. */
+/* Numbers of slots.  The size of a ring is a power of two. */
 #ifndef PAXOS_SLOTS
 #define PAXOS_SLOTS		1024u	/* in the ring */
+#define PAXOS_WIDE_SLOTS	4096u	/* in the ring of a replica that has grown */
 #endif
 #ifndef PAXOS_AHEAD
 #define PAXOS_AHEAD		512u	/* of those, above the last delivered slot */
 #endif
 #define PAXOS_BEHIND		(PAXOS_SLOTS - PAXOS_AHEAD)
+#define PAXOS_WIDE_AHEAD	(PAXOS_WIDE_SLOTS - PAXOS_BEHIND)
 
 static_assert(PAXOS_WINDOW + PAXOS_WINDOW <= PAXOS_AHEAD, "followers may lag by a window");
+static_assert(PAXOS_WINDOW + PAXOS_WIDE_WINDOW <= PAXOS_WIDE_AHEAD, "and as far in a wide log");
 
 /* One instance of single-decree Paxos, with this node's state in all three roles. */
 struct paxos_slot {
@@ -52,6 +55,7 @@ struct paxos_slot {
 
 /* slots.c */
 struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot);
+void paxos_slots_release(struct paxos_replica *r);
 bool paxos_slots_blocked(const struct paxos_replica *r, u64 last);
 void paxos_slot_to_item(const struct paxos_slot *slot, struct paxos_item *item);
 void paxos_slots_forget_reports(struct paxos_replica *r);

@@ -13,6 +13,7 @@ const char *word_record(unsigned int type)
 		[PAXOS_RECORD_PEER] = "peer",
 		[PAXOS_RECORD_CONFIRMED] = "confirmed",
 		[PAXOS_RECORD_TABLE] = "table",
+		[PAXOS_RECORD_DIVERGED] = "diverged",
 	};
 
 	return word[type] ? word[type] : "unknown";

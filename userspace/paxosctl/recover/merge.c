@@ -478,8 +478,7 @@ static int load_table(struct run *run)
 		return fail(EXIT_UNHEALTHY, "the table on %s could not be read a second time",
 			    path_of(from));
 	if (!from) {
-		run->table.slot = trim;
-		run->table.log_format = merge->version;
+		paxos_table_skip(&run->table, trim, merge->version);
 		run->doubtful = trim + 1;
 		rescue_skip(run->rescue);
 		run->diverged = true;

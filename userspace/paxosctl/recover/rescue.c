@@ -154,7 +154,7 @@ static enum novelty judge_client(struct rescue *rescue, uint64_t slot,
 		return NOVELTY_UNKNOWN;
 	if (paxos_client_has(&copy->state, id->sequence, &first))
 		return NOVELTY_DUPLICATE;
-	paxos_client_record(&copy->state, id->sequence, slot);
+	paxos_client_record(&copy->state, id->sequence, slot, 0);
 	copy->rescued = true;
 	return NOVELTY_NEW;
 }
@@ -180,6 +180,7 @@ static enum novelty judge_origin(struct rescue *rescue, const struct paxos_table
 			return NOVELTY_UNKNOWN;
 		stranger = &rescue->stranger[rescue->strangers++];
 		stranger->node = id->origin;
+		stranger->wide = table->log_format >= PAXOS_LOG_FORMAT_CHECKED;
 	}
 	return paxos_dedup_deliver(stranger, id) ? NOVELTY_NEW : NOVELTY_DUPLICATE;
 }

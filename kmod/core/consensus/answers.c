@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Answers: what the table says about a proposal that needs no further attempt (rules 11, 14, 15).
+ *
+ * This file has no state.  Only pending.c calls it, and then releases the proposal.
+ */
+#include "../state/state.h"
+
+/*
+ * The id of @entry is used up.  A client's id was delivered in slot @first, and if that happened
+ * just now, at @ballot.  If @first is 0, it is stale, unless it is ordered and a later one was
+ * delivered.  For any other proposal, the table does not show whether it was delivered or
+ * superseded, so the outcome is unknown.
+ */
+void paxos_answer_delivered(const struct paxos_replica *r, struct paxos_effects *fx, u64 cookie,
+			    const struct paxos_entry *entry, u64 first, u64 ballot)
+{
+	struct paxos_answer a = { .outcome = PAXOS_OUTCOME_STALE, .why = PAXOS_WHY_SUPERSEDED };
+	u64 newest;
+
+	if (!entry->id.client) {
+		a = (struct paxos_answer) { .outcome = PAXOS_OUTCOME_UNKNOWN };
+	} else if (paxos_client_differs(&r->table, entry)) {
+		a.outcome = PAXOS_OUTCOME_REFUSED;
+		a.why = PAXOS_WHY_DIFFERENT;
+		a.slot = first;
+	} else if (first) {
+		a = (struct paxos_answer) {
+			.outcome = PAXOS_OUTCOME_CHOSEN, .slot = first, .ballot = ballot,
+		};
+	} else if (entry->ordered) {
+		newest = paxos_client_newest(&r->table, entry->id.incarnation);
+		if (newest >= PAXOS_CLIENT_WINDOW &&
+		    entry->id.sequence <= newest - PAXOS_CLIENT_WINDOW) {
+			a.why = PAXOS_WHY_DELIVERED;
+			a.slot = newest;
+			a.checksum = paxos_client_stream(&r->table, entry->id.incarnation);
+		}
+	}
+	paxos_answer(fx, cookie, &a);
+}
+
+/* The condition of @entry has failed in the slot that was just applied. */
+void paxos_answer_lost(const struct paxos_replica *r, struct paxos_effects *fx, u64 cookie,
+		       const struct paxos_entry *entry)
+{
+	struct paxos_answer a = {
+		.outcome = PAXOS_OUTCOME_REFUSED, .why = PAXOS_WHY_LOST, .slot = r->table.last_value,
+	};
+	u64 after = paxos_entry_after(entry);
+
+	if (entry->id.client && (after > r->table.slot || after < r->table.forgotten_through)) {
+		a.outcome = PAXOS_OUTCOME_STALE;
+		a.why = PAXOS_WHY_UNCERTAIN;
+	}
+	paxos_answer(fx, cookie, &a);
+}

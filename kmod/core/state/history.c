@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The history: finding the peers that have delivered other entries than this node (rule 16).
+ *
+ * Busy nodes are rarely at the same slot, so each node remembers its recent checksums, and those at
+ * *milestones*, which reach much further back.  It compares a peer's sample as soon as it has
+ * delivered that slot.  membership/crosscheck.c decides which side of a difference continues.
+ *
+ * This file owns @r->history and the @history of each peer.  It runs for each delivered slot, HELLO
+ * and tick.
+ */
+#include "state.h"
+
+static u32 milestone_index(u64 slot)
+{
+	return slot / PAXOS_HISTORY_STEP % PAXOS_HISTORY_MILESTONES;
+}
+
+/* The table has advanced by one slot. */
+void paxos_history_note(struct paxos_replica *r)
+{
+	u32 checksum = r->table.history >> 32 ?: 1;
+	u64 slot = r->table.slot;
+
+	if (r->table.log_format < PAXOS_LOG_FORMAT_CHECKED)
+		return;
+	r->history.recent[slot % PAXOS_HISTORY_RECENT] = checksum;
+	if (!(slot % PAXOS_HISTORY_STEP))
+		r->history.milestone[milestone_index(slot)] = checksum;
+}
+
+/* The table was replaced by a later one, so the checksums of the skipped slots are unknown. */
+void paxos_history_jump(struct paxos_replica *r)
+{
+	memset(r->history.recent, 0, sizeof(r->history.recent));
+	memset(r->history.milestone, 0, sizeof(r->history.milestone));
+	paxos_history_note(r);
+}
+
+/* This node's checksum through @slot; 0: unknown. */
+static u32 checksum_at(const struct paxos_replica *r, u64 slot)
+{
+	u64 age = r->table.slot - slot;
+
+	if (age < PAXOS_HISTORY_RECENT)
+		return r->history.recent[slot % PAXOS_HISTORY_RECENT];
+	if (slot % PAXOS_HISTORY_STEP || age >= PAXOS_HISTORY_STEP * PAXOS_HISTORY_MILESTONES)
+		return 0;
+	return r->history.milestone[milestone_index(slot)];
+}
+
+static u64 last_milestone(u64 slot)
+{
+	return slot - slot % PAXOS_HISTORY_STEP;
+}
+
+struct paxos_history_sample paxos_history_own(const struct paxos_replica *r)
+{
+	return (struct paxos_history_sample) {
+		.slot = r->table.slot,
+		.checksum = checksum_at(r, r->table.slot),
+		.milestone = checksum_at(r, last_milestone(r->table.slot)),
+	};
+}
+
+/* A difference carries over to all later slots, unless a snapshot replaces one of the logs. */
+static void compare_at(struct paxos_replica *r, struct paxos_peer *peer, u64 slot, u32 checksum)
+{
+	u64 *found = &peer->history.found;
+	u32 own = checksum_at(r, slot);
+
+	if (!own || !checksum)
+		return;
+	if (own != checksum && (!*found || slot < *found)) {
+		*found = slot;
+		peer->hello_due = true;
+	} else if (own == checksum && slot >= *found) {
+		*found = 0;
+	}
+}
+
+static void compare(struct paxos_replica *r, struct paxos_peer *peer,
+		    const struct paxos_history_sample *sample)
+{
+	compare_at(r, peer, last_milestone(sample->slot), sample->milestone);
+	compare_at(r, peer, sample->slot, sample->checksum);
+}
+
+/* Compare the awaited sample if this node has reached its slot.  Returns true if so. */
+static bool compare_awaited(struct paxos_replica *r, struct paxos_peer *peer)
+{
+	if (peer->history.awaited.slot > r->table.slot)
+		return false;
+	compare(r, peer, &peer->history.awaited);
+	peer->history.awaited = (struct paxos_history_sample) {};
+	return true;
+}
+
+/* A newer @sample does not replace an awaited one, or a lagging node might never reach any. */
+void paxos_history_on_hello(struct paxos_replica *r, u8 from,
+			    const struct paxos_history_sample *sample, u64 reported)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	if (compare_awaited(r, peer) && sample->slot > r->table.slot)
+		peer->history.awaited = *sample;
+	compare(r, peer, sample);
+	peer->history.reported = reported;
+}
+
+/* Recompute @r->history.differing.  The log positions of those peers mean nothing here. */
+void paxos_history_update(struct paxos_replica *r)
+{
+	struct paxos_history *history = &r->history;
+	struct paxos_peer *peer;
+	unsigned int i;
+	u64 slot;
+
+	history->differing = 0;
+	history->slot = history->diverged;
+	for (i = 0; i < r->members; i++) {
+		peer = &r->peer[i];
+		compare_awaited(r, peer);
+		slot = port_min(peer->history.found ?: ~0ull, peer->history.reported ?: ~0ull);
+		if (slot == ~0ull)
+			continue;
+		history->differing |= paxos_bit(i);
+		history->slot = port_max(history->slot, slot);
+		peer->commit = 0;
+		peer->trim = 0;
+	}
+}
+
+/* Append the record that keeps this node stopped, if it needs one.  A trim drops older records. */
+void paxos_history_record(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	static const struct paxos_entry none;
+
+	if (!r->history.diverged)
+		return;
+	paxos_batch_add(fx->batch, PAXOS_RECORD_DIVERGED, r->history.diverged, 0, &none);
+	fx->batch->urgent = true;
+}
+
+/*
+ * After a restart, the peers may be too far ahead for a comparison, and a snapshot could then
+ * replace the only copy of this node's values.  So the verdict of a majority is made durable.
+ */
+void paxos_history_tick(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	if (r->history.diverged ||
+	    !paxos_quorum_has(&r->newest, r->history.differing & r->crosscheck.dissenters))
+		return;
+	r->history.diverged = r->history.slot;
+	paxos_history_record(r, fx);
+}
+
+/* Replay that record.  A later salvage has made this node's log the true one. */
+void paxos_history_restore(struct paxos_replica *r, u64 slot)
+{
+	if (slot >= r->settings.salvage_slot)
+		r->history.diverged = slot;
+}

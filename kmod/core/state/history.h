@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Comparing the log's history with that of the peers (rule 16). */
+#ifndef _PAXOS_CORE_HISTORY_H
+#define _PAXOS_CORE_HISTORY_H
+
+#include "../replica.h"
+
+#ifndef PAXOS_HISTORY_RECENT
+#define PAXOS_HISTORY_RECENT	4096u	/* consecutive slots whose checksums a node remembers */
+#define PAXOS_HISTORY_STEP	1024u	/* slots from one milestone to the next */
+#define PAXOS_HISTORY_MILESTONES 1024u	/* milestones whose checksums it remembers */
+#endif
+
+/* A node's checksums of the history.  Each is 0 if it is unknown. */
+struct paxos_history_sample {
+	u64 slot;
+	u32 checksum;			/* through @slot */
+	u32 milestone;			/* through the last milestone up to @slot */
+};
+
+struct paxos_peer_history {
+	struct paxos_history_sample awaited;	/* for a slot that this node has not delivered */
+	u64 found;			/* the lowest slot where this node found a difference */
+	u64 reported;			/* the same from the peer's last HELLO; 0: none */
+};
+
+struct paxos_history {
+	u32 differing;			/* mask of the peers that have another history */
+	u64 slot;			/* each of them differs at this slot or before it */
+	u64 diverged;			/* @slot when they were a majority; 0: they never were */
+	u32 recent[PAXOS_HISTORY_RECENT];		/* by slot */
+	u32 milestone[PAXOS_HISTORY_MILESTONES];	/* by slot / PAXOS_HISTORY_STEP */
+};
+
+void paxos_history_note(struct paxos_replica *r);
+void paxos_history_jump(struct paxos_replica *r);
+struct paxos_history_sample paxos_history_own(const struct paxos_replica *r);
+void paxos_history_on_hello(struct paxos_replica *r, u8 from,
+			    const struct paxos_history_sample *sample, u64 reported);
+void paxos_history_update(struct paxos_replica *r);
+void paxos_history_tick(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_history_record(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_history_restore(struct paxos_replica *r, u64 slot);
+
+#endif /* _PAXOS_CORE_HISTORY_H */
