@@ -110,12 +110,13 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
  */
 void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 {
+	bool awaited = r->pending.unanswered;
 	u32 from = fx->chosens;
 
 	while (r->delivered < r->commit && !r->failed && !r->crosscheck.outvoted &&
 	       deliver_next(r, fx))
 		;
-	paxos_pipeline_count(r, fx->chosen + from, fx->chosens - from);
+	paxos_pipeline_count(r, fx->chosen + from, fx->chosens - from, awaited);
 	paxos_pipeline_earn(r, paxos_share_delivered(r, fx->chosen + from, fx->chosens - from));
 }
 

@@ -388,7 +388,7 @@ static void deliver_clients(struct lab *lab, u64 client, u32 count)
 
 	for (id.incarnation = client; count--; id.incarnation++)
 		for (node = A; node <= C; node++)
-			paxos_client_deliver(&lab->node[node].replica->table, &id);
+			paxos_client_deliver(&lab->node[node].replica->table, &id, 0);
 }
 
 /* A leads a log in format 1 whose client table is full.  C's FORWARD for client 7 is delayed. */

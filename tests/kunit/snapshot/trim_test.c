@@ -674,7 +674,7 @@ static void a_table_comes_in_pieces(struct kunit *test)
 	node->table->slot = PAXOS_CLIENTS_MAX;
 	length = paxos_table_encode(node->table, node->table_bytes);
 	count = paxos_table_parts(length);
-	KUNIT_EXPECT_EQ(test, count, 3);
+	KUNIT_EXPECT_EQ(test, count, 4);
 	trimmed(lab, B, 0, 1000);
 	lab_install(lab, C, PAXOS_CLIENTS_MAX, 9);
 	for (i = 2 * count; i > 2; i--) {
@@ -821,7 +821,7 @@ static void proposals_below_a_snapshot_are_unknown(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, lab_table(lab, A, 35));
 	lab->node[A].table->dedup[2] = (struct paxos_dedup) {
 		.node = 3, .incarnation = r->settings.incarnation, .nonce = r->settings.nonce,
-		.newest = 1, .delivered = { 2 },
+		.wide = true, .newest = 1, .delivered = { 2 },
 	};
 	lab_send(lab, A, C, PAXOS_TABLE, lab->scratch,
 		 paxos_table_part(lab->node[A].table_bytes,
