@@ -90,6 +90,8 @@ void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 		at = put(at, PAXOS_PROPOSAL_A_SEQUENCE, &proposal->sequence, sizeof(uint64_t));
 	if (proposal->ordered)
 		at = put(at, PAXOS_PROPOSAL_A_ORDERED, "", 0);
+	if (proposal->conditional)
+		at = put(at, PAXOS_PROPOSAL_A_AFTER, &proposal->after, sizeof(uint64_t));
 	nest.nla_len = at - start;
 	memcpy(start, &nest, sizeof(nest));
 	ipc->proposals.length += at - start;
@@ -163,6 +165,7 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 	const struct nlattr *attr;
 
 	result->message[0] = '\0';
+	result->window = 0;
 	if (decode_success(nest, result))
 		return;
 	result->cookie = 0;
@@ -170,6 +173,7 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 	result->slot = 0;
 	result->ballot = 0;
 	result->newest = 0;
+	result->checksum = 0;
 	while ((attr = ipc_next(&at, end))) {
 		switch (attr->nla_type & NLA_TYPE_MASK) {
 		case PAXOS_RESULT_A_COOKIE:
@@ -186,6 +190,12 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 			break;
 		case PAXOS_RESULT_A_SEQUENCE:
 			get(attr, &result->newest, sizeof(result->newest));
+			break;
+		case PAXOS_RESULT_A_CHECKSUM:
+			get(attr, &result->checksum, sizeof(result->checksum));
+			break;
+		case PAXOS_RESULT_A_WINDOW:
+			get(attr, &result->window, sizeof(result->window));
 			break;
 		case PAXOS_RESULT_A_MESSAGE:
 			ipc_string(attr, result->message, sizeof(result->message));

@@ -21,7 +21,7 @@
 
 #define FAMILY 42
 #define VALUES 1000
-#define BATCH_MAX 2048
+#define BATCH_MAX 8192
 
 /* The kernel's side. */
 struct fake {
@@ -31,10 +31,14 @@ struct fake {
 	uint64_t fail_at;	/* this proposal, counted from 1 ... */
 	int error;		/* ... fails like this */
 	int refuse;		/* each request is refused like this */
+	uint32_t window;	/* reported with the results ... */
+	uint64_t wide_through;	/* ... of the proposals through this one */
 
 	uint64_t seen;
 	unsigned int held;	/* proposals not answered yet */
 	unsigned int most;	/* at one time */
+	unsigned int last;	/* at the last time */
+	unsigned int largest;	/* in one message */
 	uint64_t cookie[BATCH_MAX];
 	uint64_t number[BATCH_MAX];
 	size_t longest;
@@ -84,6 +88,8 @@ static void fake_result(struct fake *fake, struct nl_msg *message, unsigned int 
 		nla_put_u64(message, PAXOS_RESULT_A_SLOT, 100 + fake->number[i]);
 		nla_put_u64(message, PAXOS_RESULT_A_BALLOT, 7 << 16 | 3);
 	}
+	if (fake->number[i] <= fake->wide_through)
+		nla_put_u32(message, PAXOS_RESULT_A_WINDOW, fake->window);
 	nla_nest_end(message, nest);
 }
 
@@ -100,6 +106,7 @@ static void fake_answer(struct fake *fake, uint32_t sequence)
 		if (fake->backwards)
 			fake_result(fake, message, which);
 	}
+	fake->last = fake->held;
 	fake->held = 0;
 	fake_send(fake, message);
 }
@@ -126,6 +133,7 @@ static void fake_take(struct fake *fake, struct nlattr *proposal)
 static void fake_request(struct fake *fake, struct nlmsghdr *request)
 {
 	struct genlmsghdr *genl = nlmsg_data(request);
+	unsigned int held = fake->held;
 	struct nlattr *attr;
 	int left;
 
@@ -136,6 +144,8 @@ static void fake_request(struct fake *fake, struct nlmsghdr *request)
 	nlmsg_for_each_attr(attr, request, GENL_HDRLEN, left)
 		if (nla_type(attr) == PAXOS_A_PROPOSAL)
 			fake_take(fake, attr);
+	if (fake->held - held > fake->largest)
+		fake->largest = fake->held - held;
 	fake_acknowledge(fake, request, -fake->refuse);
 	if (!fake->refuse && !fake->on_request)
 		fake_answer(fake, request->nlmsg_seq);
@@ -236,6 +246,25 @@ static void test_many(void)
 	tap_ok(fake.most == PAXOS_INFLIGHT_MAX, "the window is used, and no more than that");
 }
 
+/* Each round takes half a second, because the fake waits until the tool has sent all that it may. */
+static void test_wide_window(void)
+{
+	struct fake fake = { .on_request = true, .window = 700, .wide_through = 256 };
+	struct fake huge = { .on_request = true, .window = 5000, .wide_through = 256 };
+	struct input input;
+	struct seen seen;
+
+	make_lines(&input, 256 + 700 + 256 + 1, 0);
+	run(&fake, &seen, &input);
+	tap_ok(fake.most == 700 && seen.in_order && seen.slots_right, "a reported window is used");
+	tap_ok(fake.largest == PAXOS_INFLIGHT_MAX, "it takes several messages");
+	tap_ok(fake.last == 1, "a result without a window narrows it again");
+	make_lines(&input, 256 + 2048 + 1, 0);
+	run(&huge, &seen, &input);
+	tap_ok(huge.most == PAXOS_INFLIGHT_WIDE_MAX && seen.in_order && seen.slots_right,
+	       "the window has an upper limit");
+}
+
 static void test_kept_answers(void)
 {
 	struct fake fake = { .on_request = true };
@@ -308,7 +337,7 @@ static unsigned int fill(struct backlog *backlog, uint64_t length)
 {
 	unsigned int count = 0;
 
-	for (; count < PAXOS_INFLIGHT_MAX && !backlog_is_full(backlog); count++)
+	for (; count < PAXOS_INFLIGHT_WIDE_MAX && !backlog_is_full(backlog); count++)
 		backlog->bytes += length;
 	return count;
 }
@@ -331,12 +360,14 @@ static unsigned int window_after(unsigned int rounds, uint64_t length, uint64_t 
 
 static void test_backlog(void)
 {
-	tap_ok(window_after(1, 200, 0, 1) == 256 && window_after(9, 200, 3000000, 100000) == 256,
-	       "small values always have the full window");
+	tap_ok(window_after(1, 256, 0, 1) == 256 && window_after(9, 256, 3000000, 100000) == 256,
+	       "small values always have the narrow window");
+	tap_ok(window_after(2, 256, 80000, 100000000) == PAXOS_INFLIGHT_WIDE_MAX,
+	       "and the wide one in the second round on a long path");
 	tap_ok(window_after(1, 32768, 0, 1) == 2, "large ones start with 64 KiB");
 	tap_ok(window_after(2, 32768, 2000, 1000000000) == 256 &&
 	       window_after(3, 32768, 80000, 100000000) == 256,
-	       "they get the full window in the second round, or in the third on a long path");
+	       "they get 8 MiB in the second round, or in the third on a long path");
 	tap_ok(window_after(9, 32768, 10000, 125000) == 8, "a thin link gets two seconds of them");
 	tap_ok(backlog_timeout_ms(PAXOS_TIMEOUT_MAX_MS, 8 << 20) == PAXOS_TIMEOUT_MAX_MS,
 	       "an extended timeout stays valid");
@@ -346,6 +377,7 @@ int main(void)
 {
 	test_backlog();
 	test_many();
+	test_wide_window();
 	test_kept_answers();
 	test_failure();
 	test_refusal();

@@ -104,7 +104,7 @@ STATUS = {
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
     "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
     "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 5,
-    "keep_copy": bool, "single_copy": None, "kernel": None,
+    "keep_copy": bool, "window": (256, None), "single_copy": None, "kernel": None,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
                "version": (VERSION, None), "log_format_max": (int, None),

@@ -40,6 +40,15 @@ static bool satisfies(const struct ipc_member_change *change, const struct ipc_p
 	return false;
 }
 
+/*
+ * Does the configuration of @slot govern the next slot?  If it is newer than @status, that has not
+ * reached @slot.  Version 0.7.0 does not report @status->governs, and always has the narrow window.
+ */
+static bool is_in_effect(const struct ipc_status *status, uint64_t slot)
+{
+	return !slot || status->delivered + 1 >= port_max(status->governs, slot + PAXOS_WINDOW);
+}
+
 int goal_check(const struct queued *queued, const struct ipc_member_change *change, bool *holds,
 	       uint64_t *slot)
 {
@@ -66,7 +75,7 @@ int goal_check(const struct queued *queued, const struct ipc_member_change *chan
 			return EXIT_DONE;
 		}
 		if (!*holds || (fenced && status.delivered >= barrier.slot &&
-				(!*slot || status.delivered >= *slot + PAXOS_WINDOW - 1)))
+				is_in_effect(&status, *slot)))
 			return EXIT_DONE;
 		if (!fenced) {
 			error = ipc_barrier(ipc, queued->group, queued_left_ms(queued));

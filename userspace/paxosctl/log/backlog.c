@@ -15,12 +15,14 @@
 
 #include "backlog.h"
 
-#define MINIMUM_BYTES (PAXOS_INFLIGHT_MAX * 256u)	/* small values are never held back */
+#define MINIMUM_BYTES (PAXOS_INFLIGHT_MAX * 256u)	/* a narrow window of small values */
+/* A wide window of large values would overflow the group's queue. */
+#define MAXIMUM_BYTES (PAXOS_INFLIGHT_MAX * PAXOS_VALUE_MAX)
 #define TARGET_US 2000000
 
 bool backlog_is_full(const struct backlog *backlog)
 {
-	return backlog->bytes >= MAX(backlog->limit, MINIMUM_BYTES);
+	return backlog->bytes >= MIN(MAX(backlog->limit, MINIMUM_BYTES), MAXIMUM_BYTES);
 }
 
 void backlog_remove(struct backlog *backlog, uint64_t length, uint64_t ahead, uint64_t latency_us)

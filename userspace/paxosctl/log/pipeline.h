@@ -50,7 +50,7 @@ struct pipeline {
 	/* Each answered proposal, in the order of the input. */
 	void (*done)(void *context, const struct flight *flight);
 
-	struct flight flight[PAXOS_INFLIGHT_MAX];	/* by number modulo its size */
+	uint32_t window;	/* what the latest result reported; 0: nothing */
 	uint64_t head;		/* oldest not given to done() */
 	uint64_t tail;		/* next to be sent */
 	uint64_t base;		/* cookie of value 0 */

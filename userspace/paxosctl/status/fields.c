@@ -61,6 +61,8 @@ const struct field status_fields[] = {
 	{ MEMBER(keep_copy), .key = "keep_copy" },
 	{ MEMBER(single_copy), .metric = "paxos_single_copy_slots",
 	  .help = "Slots that this tie-breaker has trimmed, and that too few hosts have." },
+	{ MEMBER(window), .key = "window", .zero_is_null = true, .metric = "paxos_window_slots",
+	  .help = "Slots that this node may have in flight; 0 if the module does not report it." },
 };
 
 const struct field *field_at(size_t offset)
