@@ -274,8 +274,9 @@ static bool apply_node(struct paxos_table *t, const struct paxos_entry *entry, u
 /* Rule 16: this may use only what is the same on all nodes, even if the value is lost. */
 static void extend_history(struct paxos_table *t, const struct paxos_proposal_id *id, u32 checksum)
 {
-	t->history = paxos_mix(t->history ^ t->slot ^ (u64)checksum << 32) ^
-		     paxos_mix(id->incarnation ^ id->nonce) ^ id->sequence;
+	u64 proposal = paxos_mix(id->incarnation ^ id->nonce) + id->sequence;
+
+	t->history = paxos_mix(paxos_mix(t->history ^ proposal) ^ t->slot ^ (u64)checksum << 32);
 }
 
 u8 paxos_table_apply(struct paxos_table *t, const struct paxos_entry *entry, u64 *first)
