@@ -394,7 +394,7 @@ static void deliver_clients(struct lab *lab, u64 client, u32 count)
 /* A leads a log in format 1 whose client table is full.  C's FORWARD for client 7 is delayed. */
 static struct lab *forward_in_format_1(struct kunit *test, struct letter *forward)
 {
-	struct lab *lab = lab_start_format_1(test);
+	struct lab *lab = lab_start_format(test, 1);
 
 	deliver_clients(lab, 1000, PAXOS_CLIENTS_MAX);
 	propose_client(lab, C, 7, 1, 1);

@@ -141,7 +141,7 @@ static const struct paxos_answer *finalize(struct lab *lab, u8 node)
 
 static void an_existing_log_waits_for_finalization(struct kunit *test)
 {
-	struct lab *lab = lab_start_format_1(test);
+	struct lab *lab = lab_start_format(test, 1);
 	u8 follower;
 
 	change_leaders(lab);
@@ -160,13 +160,13 @@ static void finalization_works_without_a_leader(struct kunit *test)
 	struct lab *lab = test->priv;
 
 	lab->mode = PAXOS_MODE_BASIC;
-	KUNIT_EXPECT_EQ(test, finalize(lab_start_format_1(test), B)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, finalize(lab_start_format(test, 1), B)->outcome, PAXOS_OUTCOME_CHOSEN);
 	expect_rules(lab, PAXOS_LOG_FORMAT);
 }
 
 static void finalization_notices_a_member_that_just_stopped(struct kunit *test)
 {
-	struct lab *lab = lab_start_format_1(test);
+	struct lab *lab = lab_start_format(test, 1);
 
 	lab_power_cut(lab, C);
 	KUNIT_EXPECT_EQ(test, finalize(lab, A)->why, PAXOS_WHY_NO_ANSWER);

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Nodes with different histories (rule 16).  A leads. */
+#include "../fixture.h"
+
+static struct paxos_replica *replica(struct lab *lab, u8 node)
+{
+	return lab->node[node].replica;
+}
+
+/* @node learns @count slots that nobody else has chosen.  The first holds @text. */
+static void learn_alone(struct lab *lab, u8 node, const char *text, u32 count)
+{
+	struct paxos_replica *r = replica(lab, node);
+	struct paxos_message learnt = { .type = PAXOS_LEARNT };
+	static struct paxos_item items[64];
+	u32 i;
+
+	for (; count; count -= i) {
+		for (i = 0; i < ARRAY_SIZE(items) && i < count; i++, text = "")
+			items[i] = item_of(r->commit + 1 + i, ballot_of(1, A), text);
+		lab_say(lab, A, node, &learnt, items, i);
+		lab_write(lab, node);
+	}
+}
+
+/* C has the value "c" and @own slots in all, where A and B have "a" and @others slots. */
+static struct lab *fork_c(struct kunit *test, u32 own, u32 others)
+{
+	struct lab *lab = lab_start_led(test);
+
+	learn_alone(lab, C, "c", own);
+	lab_power_cut(lab, C);
+	lab_power_cut(lab, A);
+	learn_alone(lab, B, "a", others);
+	lab_restart(lab, A);
+	lab_live(lab, 6000);
+	KUNIT_ASSERT_EQ(test, log_find(lab, A, "a"), 1);
+	lab_restart(lab, C);
+	return lab;
+}
+
+static void expect_stopped(struct lab *lab, u8 node)
+{
+	const struct paxos_view *view = lab_view(lab, node);
+
+	KUNIT_EXPECT_EQ(lab->test, view->state, PAXOS_STATE_SUSPENDED);
+	KUNIT_EXPECT_EQ(lab->test, view->reason_code, PAXOS_REASON_HISTORY_DIFFERS);
+	KUNIT_EXPECT_FALSE(lab->test, paxos_may_vote(replica(lab, node)));
+}
+
+static void only_c_stops(struct kunit *test, u32 own, u32 others)
+{
+	struct lab *lab = fork_c(test, own, others);
+	u64 commit = replica(lab, A)->commit;
+
+	lab_live(lab, 3000);
+	expect_stopped(lab, C);
+	/* Neither side has taken slots from the other. */
+	KUNIT_EXPECT_EQ(test, replica(lab, C)->delivered, 1ull + own);
+	KUNIT_EXPECT_EQ(test, replica(lab, B)->commit, commit);
+	lab_propose(lab, B, "b", 1);
+	lab_propose(lab, C, "x", 2);
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 3 });
+	lab_settle(lab);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, B, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 2)->outcome, PAXOS_OUTCOME_WITHDRAWN);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 3)->outcome, PAXOS_OUTCOME_WITHDRAWN);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->tolerance, 0);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->peer[C].durable, 0ull);
+	KUNIT_EXPECT_EQ(test, paxos_replica_reporters(replica(lab, B)), paxos_bit(A));
+	KUNIT_EXPECT_EQ(test, lab->node[A].notice[PAXOS_NOTICE_OUTVOTED] +
+			      lab->node[B].notice[PAXOS_NOTICE_OUTVOTED], 0);
+}
+
+static void a_node_that_is_behind_stops(struct kunit *test)
+{
+	only_c_stops(test, 1, 700);
+}
+
+static void a_node_that_is_ahead_stops(struct kunit *test)
+{
+	only_c_stops(test, 700, 1);
+}
+
+static void the_verdict_survives_restarts_and_trims(struct kunit *test)
+{
+	struct lab *lab = fork_c(test, 3, 1);
+
+	lab_live(lab, 3000);
+	lab_power_cut(lab, A);
+	lab_power_cut(lab, B);
+	lab_restart(lab, C);
+	expect_stopped(lab, C);
+	lab_trim(lab, C, replica(lab, C)->delivered, 1);
+	lab_settle(lab);
+	KUNIT_ASSERT_EQ(test, lab_answer(lab, C, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_ASSERT_EQ(test, lab->node[C].start.sequence, lab->node[C].table_place.sequence);
+	lab_restart(lab, C);
+	expect_stopped(lab, C);
+}
+
+static void a_salvage_ends_the_verdict(struct kunit *test)
+{
+	struct lab *lab = fork_c(test, 1, 1);
+
+	lab_live(lab, 3000);
+	lab_power_cut(lab, A);
+	lab_power_cut(lab, B);
+	lab->node[C].alone = replica(lab, C)->delivered + 1;
+	lab_restart(lab, C);
+	KUNIT_EXPECT_TRUE(test, paxos_may_vote(replica(lab, C)));
+}
+
+static void two_nodes_wait_for_the_third(struct kunit *test)
+{
+	struct lab *lab = fork_c(test, 1, 1);
+
+	lab_power_cut(lab, B);
+	lab_restart(lab, A);
+	lab_live(lab, 3000);
+	expect_stopped(lab, A);
+	expect_stopped(lab, C);
+	lab_restart(lab, B);
+	lab_live(lab, 6000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->state, PAXOS_STATE_OK);
+	expect_stopped(lab, C);
+}
+
+/* ---- which slots are compared ---- */
+
+/* Advance the table of @r through @slot, with a checksum that depends on the slot and @salt. */
+static void advance(struct paxos_replica *r, u64 slot, u64 salt)
+{
+	while (r->table.slot < slot) {
+		r->table.history = paxos_mix(++r->table.slot + salt);
+		paxos_history_note(r);
+	}
+}
+
+/* Does A differ from C once it has the current sample of C? */
+static bool differs(struct lab *lab)
+{
+	struct paxos_history_sample sample = paxos_history_own(replica(lab, C));
+
+	paxos_history_on_hello(replica(lab, A), C, &sample, 0);
+	paxos_history_update(replica(lab, A));
+	return replica(lab, A)->history.differing;
+}
+
+static void distant_nodes_compare_a_milestone(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+
+	advance(replica(lab, A), 3 * PAXOS_HISTORY_RECENT, 0);
+	advance(replica(lab, C), PAXOS_HISTORY_STEP + 5, 0);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	advance(replica(lab, C), 2 * PAXOS_HISTORY_STEP + 5, 1);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+}
+
+static void forgotten_checksums_prove_nothing(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	struct paxos_replica *r = replica(lab, A);
+
+	lab_skip_in_guest(test);
+	advance(replica(lab, C), PAXOS_HISTORY_STEP + 5, 0);
+	advance(r, PAXOS_HISTORY_STEP + 5 + PAXOS_HISTORY_RECENT, 0);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	advance(r, PAXOS_HISTORY_STEP * (1 + PAXOS_HISTORY_MILESTONES), 0);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	r->table.slot += 2 * PAXOS_HISTORY_STEP;
+	paxos_history_jump(r);
+	advance(replica(lab, C), r->table.slot - 5, 0);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+}
+
+static void a_node_that_always_lags_compares_an_earlier_sample(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+
+	advance(replica(lab, C), 100, 1);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	advance(replica(lab, C), 200, 1);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	advance(replica(lab, C), 300, 1);
+	advance(replica(lab, A), 150, 0);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+}
+
+static void only_a_later_agreement_ends_a_difference(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+
+	advance(replica(lab, A), PAXOS_HISTORY_STEP + 5, 0);
+	advance(replica(lab, C), PAXOS_HISTORY_STEP, 0);
+	advance(replica(lab, C), PAXOS_HISTORY_STEP + 5, 1);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+	advance(replica(lab, C), PAXOS_HISTORY_STEP + 9, 0);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+	advance(replica(lab, A), PAXOS_HISTORY_STEP + 9, 0);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+}
+
+/* The checksum after @entry, which follows @noops no-ops. */
+static u32 checksum_of(struct lab *lab, struct paxos_entry entry, u32 noops)
+{
+	struct paxos_entry noop = item_of(0, 0, "").entry;
+	struct paxos_table *table = lab->node[A].table;
+	u64 first;
+
+	*table = replica(lab, A)->table;
+	while (noops--)
+		paxos_table_apply(table, &noop, &first);
+	KUNIT_EXPECT_EQ(lab->test, paxos_table_apply(table, &entry, &first), PAXOS_ENTRY_VALUE);
+	return table->history >> 32;
+}
+
+static void the_checksum_covers_the_slot_the_id_and_the_value(struct kunit *test)
+{
+	struct paxos_entry entry = item_of(0, 0, "a0").entry, other = entry;
+	struct lab *lab = lab_start_led(test);
+	u32 checksum = checksum_of(lab, entry, 0);
+
+	KUNIT_EXPECT_NE(test, checksum_of(lab, entry, 1), checksum);
+	KUNIT_EXPECT_NE(test, checksum_of(lab, item_of(0, 0, "a1").entry, 0), checksum);
+	other.id.nonce++;
+	KUNIT_EXPECT_NE(test, checksum_of(lab, other, 0), checksum);
+	entry.id.sequence++;
+	KUNIT_EXPECT_NE(test, checksum_of(lab, entry, 0), checksum);
+}
+
+static struct kunit_case cases[] = {
+	KUNIT_CASE(a_node_that_is_behind_stops),
+	KUNIT_CASE(a_node_that_is_ahead_stops),
+	KUNIT_CASE(the_verdict_survives_restarts_and_trims),
+	KUNIT_CASE(a_salvage_ends_the_verdict),
+	KUNIT_CASE(two_nodes_wait_for_the_third),
+	KUNIT_CASE(distant_nodes_compare_a_milestone),
+	KUNIT_CASE(forgotten_checksums_prove_nothing),
+	KUNIT_CASE(a_node_that_always_lags_compares_an_earlier_sample),
+	KUNIT_CASE(only_a_later_agreement_ends_a_difference),
+	KUNIT_CASE(the_checksum_covers_the_slot_the_id_and_the_value),
+	{}
+};
+
+LAB_SUITE(history, cases);
