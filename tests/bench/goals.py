@@ -29,6 +29,7 @@ NATS_WINDOWS = (256, 1024)
 OLD_DISK_MB_PER_S = 11.3
 OLD_CRASH_THIN = 1.29
 
+NARROW_ZONES_PER_S = 7298       # of release 0.7.0
 NETLINK_PER_S = 11700           # at an RTT of 20 ms, with one value in each slot
 
 # The default repetitions for each system.  The order is that of a complete run: etcd's cluster is
@@ -81,6 +82,7 @@ SCENARIOS = {
     "stream": {"paxos": 3},
     "stream-memory": {"paxos": 1},
     "stream-cost": {"paxos": 3, "nats": 3},
+    "stream-far": {"paxos": 3, "nats": 3},
     "stream-clients": {"paxos": 3},
     "print": {"paxos": 3},
     "busy": {"paxos": 2},
@@ -460,6 +462,12 @@ ROWS = [
         lambda v: over_nats(v, "encrypted, ordered", "plain"), at_most=0.333),
     Row("stream-cost", "The same without a key / NATS without TLS",
         lambda v: over_nats(v, "plain, ordered", "plain"), at_most=0.333),
+    *(Row("stream-far", f"Lines per second at an RTT of 80 ms, {node} / NATS",
+          lambda v, case=f"80 ms, {node}":
+          v(case, "per_s") / v._replace(system="nats")(case, "per_s").median, at_least=2)
+      for node in ("leader", "follower")),
+    Row("stream-far", "Lines per second across three zones, leader / with a window of 256",
+        lambda v: v("zones, leader", "per_s") / NARROW_ZONES_PER_S, at_least=4),
     Row("stream-clients", "Instructions per line with `--client`, after 500 other ids / without it",
         lambda v: v.ratio("client", "ordered", "each_us"), at_most=1.05),
     Row("print", "Thousand instructions for `learn --raw` of a value of 200 bytes",

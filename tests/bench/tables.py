@@ -141,6 +141,15 @@ def stream_cost(results: Results) -> str:
                   for name, system, case in lines))
 
 
+def stream_far(results: Results) -> str:
+    lines = (("paxos.ko, 80 ms", "paxos", "80 ms"), ("NATS, 80 ms", "nats", "80 ms"),
+             ("paxos.ko, three zones", "paxos", "zones"))
+    return table(["Lines per second", "Leader", "Follower"],
+                 ([name, *(cell(View(results, "stream-far", system), f"{path}, {node}", "per_s")
+                           for node in ("leader", "follower"))]
+                  for name, system, path in lines))
+
+
 def runs(results: Results) -> str:
     """Where the figures come from: one row for each version of a system."""
     rows: dict[tuple[str, str], list[str]] = {}
@@ -156,4 +165,4 @@ def runs(results: Results) -> str:
 TABLES: dict[str, Callable[[Results], str]] = {
     function.__name__: function
     for function in (figures, cost, bounds, depths, sizes, memory, stream_rates, stream_memory,
-                     stream_cost, runs)}
+                     stream_cost, stream_far, runs)}

@@ -175,6 +175,42 @@ scenario_stream_cost() {
 	"${system}_stream_costs" plain
 }
 
+# Each run has a new group, so it includes the widening of the log and of the congestion windows.
+far_streams() { # case, RTT in us
+	local stream_lines=20000
+	begin_stream $((2 * stream_lines)) 0
+	links "$2"
+	checked lines_per_second ordered "$leader" $stream_lines >/tmp/sample
+	record "$1, leader" </tmp/sample
+	checked lines_per_second client "$follower" $stream_lines >/tmp/sample
+	record "$1, follower" </tmp/sample
+	end
+}
+
+far_publisher() { # leader|follower
+	local stream_lines=20000
+	make_input $stream_lines
+	lines_per_second at "${!1}" /bench/publisher 4096 /tmp/lines$stream_lines >/tmp/sample
+	record "80 ms, $1" </tmp/sample
+}
+
+scenario_stream_far() {
+	if [ "$system" = nats ]; then
+		start_nats encrypted
+		publish 256 2000 >/dev/null
+		follower=$((leader % 3 + 1))
+		links 80000
+		repeat far_publisher leader
+		repeat far_publisher follower
+		perfect_links
+		stop_nats
+		return
+	fi
+	repeat far_streams "80 ms" 80000
+	slow_disks 16000
+	repeat far_streams zones 16000
+}
+
 # The table of client ids is nearly full, as it is after many runs with a new id each.
 scenario_stream_clients() {
 	local producer i
