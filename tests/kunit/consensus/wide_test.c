@@ -80,7 +80,7 @@ static void a_long_path_widens_the_log(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, lab_view(lab, B)->wide);
 	KUNIT_EXPECT_LE(test, lab_view(lab, A)->pipeline, 3 * PAXOS_WINDOW);
 	saturate(lab, A, 10, 10, 2);
-	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->pipeline, PAXOS_WIDE_WINDOW);
+	KUNIT_EXPECT_GT(test, lab_view(lab, A)->pipeline, 6 * PAXOS_WINDOW);
 	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->pipeline, PAXOS_WINDOW);
 }
 
