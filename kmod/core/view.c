@@ -173,7 +173,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		.config = r->table.newest.slot,
 		.governs = paxos_newest_governs(r),
 		.wide = r->table.widened,
-		.pipeline = paxos_pipeline_slots(r),
+		.pipeline = paxos_replica_pipeline(r),
 		.trim = r->trim,
 		.trim_requested = r->snapshot.trim_requested,
 		.open = open ? open->slot : 0,
@@ -220,7 +220,7 @@ bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view
 	v->commit = r->commit;
 	v->durable = r->journal.commit.durable;
 	v->delivered = r->delivered;
-	v->pipeline = paxos_pipeline_slots(r);
+	v->pipeline = paxos_replica_pipeline(r);
 	v->open = v->open > r->commit ? v->open : 0;
 	v->peer[r->self].commit = r->commit;
 	return true;

@@ -187,7 +187,6 @@ static __always_inline void finish_at(struct paxos_group *group, struct paxos_re
 		count_proposal(group, request, answer, error, now_us);
 		paxos_progress_note(&group->advance.proposals, request->queued_us, now_us,
 				    error && is_verdict(answer->why) ? 0 : error);
-		request->window = group->published.view.pipeline;
 	} else if (request->kind == PAXOS_KIND_BARRIER) {
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, !error);
 		paxos_progress_note(&group->advance.barriers, request->queued_us, now_us, error);
@@ -211,12 +210,16 @@ void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *reque
 void paxos_outcome_answers(struct paxos_group *group, const struct paxos_answer *answer, u32 count)
 {
 	u64 now_us = ktime_to_us(ktime_get());
+	u16 window = paxos_replica_pipeline(group->replica);
 	struct paxos_request *request;
 
 	for (; count; count--, answer++) {
 		request = paxos_queue_find(&group->queue, answer->cookie);
-		if (request)
-			finish_at(group, request, answer, now_us);
+		if (!request)
+			continue;
+		if (request->kind == PAXOS_KIND_PROPOSE)
+			request->window = window;
+		finish_at(group, request, answer, now_us);
 	}
 }
 

@@ -323,6 +323,7 @@ void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool
 		paxos_deferred_flush(r, fx, false);
 		return;
 	}
+	paxos_pipeline_begin(r);
 	paxos_deferred_begin(r, fx);
 	paxos_feed_backlogged(r);
 	first = r->proposer.next_slot;

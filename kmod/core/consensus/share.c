@@ -52,7 +52,7 @@ bool paxos_replica_share_used(struct paxos_replica *r)
 
 	if (waiting == PAXOS_WAITING_MAX ||
 	    (waiting + p->unanswered >= share &&
-	     waiting + p->unanswered >= share + paxos_pipeline_slots(r) - PAXOS_WINDOW))
+	     waiting + p->unanswered >= share + paxos_replica_pipeline(r) - PAXOS_WINDOW))
 		return true;
 	share = port_min(share, 2 * PAXOS_WINDOW);
 	return !paxos_pipeline_has_room(r, bytes * PAXOS_WINDOW / share);

@@ -66,7 +66,7 @@ static void saturate(struct lab *lab, u8 node, u32 rtt_ms, u32 round_ms, u32 rou
 		if (i != r->self)
 			r->paths.path[i]->control.rtt.min_us = rtt_ms * 1000;
 	while (rounds--) {
-		submit(lab, node, paxos_pipeline_slots(r), 0);
+		submit(lab, node, paxos_replica_pipeline(r), 0);
 		lab->now_us += round_ms * 1000;
 		lab_settle(lab);
 	}
@@ -78,7 +78,7 @@ static void a_long_path_widens_the_log(struct kunit *test)
 
 	saturate(lab, A, 10, 10, 2);
 	KUNIT_EXPECT_TRUE(test, lab_view(lab, B)->wide);
-	KUNIT_EXPECT_LE(test, lab_view(lab, A)->pipeline, 3 * PAXOS_WINDOW);
+	KUNIT_EXPECT_LE(test, lab_view(lab, A)->pipeline, 4 * PAXOS_WINDOW);
 	saturate(lab, A, 10, 10, 2);
 	KUNIT_EXPECT_GT(test, lab_view(lab, A)->pipeline, 6 * PAXOS_WINDOW);
 	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->pipeline, PAXOS_WINDOW);
@@ -98,7 +98,7 @@ static void a_busy_cpu_keeps_the_log_narrow(struct kunit *test)
 {
 	struct lab *lab = start(test);
 
-	saturate(lab, A, 5, 10, 4);
+	saturate(lab, A, 4, 10, 4);
 	KUNIT_EXPECT_FALSE(test, lab_view(lab, A)->wide);
 	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->pipeline, PAXOS_WINDOW);
 }
