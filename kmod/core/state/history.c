@@ -108,6 +108,50 @@ void paxos_history_on_hello(struct paxos_replica *r, u8 from,
 	peer->history.reported = reported;
 }
 
+/* The replay has ended, so every HELLO that this node accepts is later than its last slot. */
+void paxos_history_start(struct paxos_replica *r)
+{
+	r->history.started = r->table.slot;
+	r->history.started_us = r->now_us;
+}
+
+/* Does @peer choose slots with others, too far back to have accepted this node's last one? */
+static bool works_far_behind(const struct paxos_replica *r, const struct paxos_peer *peer)
+{
+	return peer->config_digest.known && !peer->forgotten &&
+	       peer->config_digest.through + PAXOS_WIDE_AHEAD < r->history.started &&
+	       (peer->leader_ballot || paxos_is_basic(r));
+}
+
+/*
+ * Peers that were rolled back by thousands of slots have no checksum that this node still knows,
+ * and would append its slots to theirs.  But a majority has accepted its last slot, so a majority
+ * that is far behind proves a difference.  Returns the peers that must wait for that verdict.
+ */
+static u32 find_rolled_back(struct paxos_replica *r)
+{
+	u32 behind = 0, unheard = 0;
+	struct paxos_peer *peer;
+	unsigned int i;
+
+	if (r->table.log_format < PAXOS_LOG_FORMAT_CHECKED ||
+	    paxos_newest_governs(r) > r->history.started)
+		return 0;
+	for (i = 0; i < r->members; i++) {
+		behind |= works_far_behind(r, &r->peer[i]) ? paxos_bit(i) : 0;
+		unheard |= i != r->self && !r->peer[i].config_digest.known ? paxos_bit(i) : 0;
+	}
+	for (i = 0; paxos_quorum_has(&r->newest, behind) && i < r->members; i++) {
+		peer = &r->peer[i];
+		if (behind & paxos_bit(i) && !peer->history.found) {
+			peer->history.found = peer->config_digest.through ?: 1;
+			peer->hello_due = true;
+		}
+	}
+	return r->now_us - r->history.started_us < paxos_election_us(r) &&
+	       paxos_quorum_has(&r->newest, behind | unheard) ? behind : 0;
+}
+
 /* Recompute @r->history.differing.  The log positions of those peers mean nothing here. */
 void paxos_history_update(struct paxos_replica *r)
 {
@@ -116,6 +160,7 @@ void paxos_history_update(struct paxos_replica *r)
 	unsigned int i;
 	u64 slot;
 
+	history->ignored = history->diverged ? ~0u : find_rolled_back(r);
 	history->differing = 0;
 	history->slot = history->diverged;
 	for (i = 0; i < r->members; i++) {
@@ -129,6 +174,7 @@ void paxos_history_update(struct paxos_replica *r)
 		peer->commit = 0;
 		peer->trim = 0;
 	}
+	history->ignored |= history->differing;
 }
 
 /* Append the record that keeps this node stopped, if it needs one.  A trim drops older records. */

@@ -26,13 +26,16 @@ struct paxos_peer_history {
 
 struct paxos_history {
 	u32 differing;			/* mask of the peers that have another history */
+	u32 ignored;			/* those, and others that must not learn from this node */
 	u64 slot;			/* each of them differs at this slot or before it */
 	u64 diverged;			/* @slot when they were a majority; 0: they never were */
+	u64 started, started_us;	/* the last slot after the replay, and that time */
 	u32 recent[PAXOS_HISTORY_RECENT];		/* by slot */
 	u32 milestone[PAXOS_HISTORY_MILESTONES];	/* by slot / PAXOS_HISTORY_STEP */
 };
 
 void paxos_history_note(struct paxos_replica *r);
+void paxos_history_start(struct paxos_replica *r);
 void paxos_history_jump(struct paxos_replica *r);
 struct paxos_history_sample paxos_history_own(const struct paxos_replica *r);
 void paxos_history_on_hello(struct paxos_replica *r, u8 from,
