@@ -56,9 +56,9 @@ static void read_batch(struct node *node, u64 address, struct reading *reading)
  * Is @slot durable, and is there anything to be found?  A disk that nobody harmed says what
  * was written there: a sample of it will do.
  */
-static bool must_read(const struct disk *disk, u64 slot)
+static bool must_read(const struct node *node, u64 slot)
 {
-	return slot < disk->wheres && (disk->harmed || !(slot % SAMPLE));
+	return slot < node->disk.wheres && (node->disk.harmed || node->forked || !(slot % SAMPLE));
 }
 
 /*
@@ -68,7 +68,7 @@ static bool must_read(const struct disk *disk, u64 slot)
 static enum paxos_read read_slot(struct node *node, u64 slot, struct reading *reading,
 				 struct paxos_record *record)
 {
-	u64 address = must_read(&node->disk, slot) ? node->disk.where[slot] : 0;
+	u64 address = must_read(node, slot) ? node->disk.where[slot] : 0;
 	enum paxos_read read = PAXOS_READ_LOST;
 
 	*record = (struct paxos_record) {};
@@ -79,6 +79,8 @@ static enum paxos_read read_slot(struct node *node, u64 slot, struct reading *re
 		if (read != PAXOS_READ_INTACT)
 			node->unread = slot;
 	}
+	if (node->forked)
+		return read && record->ballot == node->ballot[slot] ? read : PAXOS_READ_LOST;
 	if (!address || (read && record->ballot != node->ballot[slot])) {
 		*record = (struct paxos_record) {
 			.slot = slot,

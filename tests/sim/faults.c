@@ -7,7 +7,7 @@ static struct node *any(struct sim *sim)
 	return sim->node[sim_below(sim, sim->nodes)];
 }
 
-static void crash(struct sim *sim, struct node *node)
+void faults_crash(struct sim *sim, struct node *node)
 {
 	if (node->state == NODE_DOWN || sim->fragile)
 		return;
@@ -19,7 +19,7 @@ static void crash(struct sim *sim, struct node *node)
 void faults_doom(struct node *node)
 {
 	if (node->sim->faults && node->disk.flight->busy)
-		crash(node->sim, node);
+		faults_crash(node->sim, node);
 }
 
 static void crash_all(struct sim *sim)
@@ -27,11 +27,11 @@ static void crash_all(struct sim *sim)
 	u32 i;
 
 	for (i = 0; i < sim->nodes; i++)
-		crash(sim, sim->node[i]);
+		faults_crash(sim, sim->node[i]);
 }
 
 /* Each node is on a side; those of different sides do not hear each other. */
-static void split(struct sim *sim, u32 sides)
+void faults_split(struct sim *sim, u32 sides)
 {
 	struct network *network = &sim->network;
 	u32 i, k;
@@ -86,7 +86,7 @@ static void chain(struct sim *sim)
 {
 	u32 order[NODES_MAX], swap, i, k;
 
-	split(sim, 0);
+	faults_split(sim, 0);
 	trace(sim, "a chain");
 	fault_did(FAULT_CHAIN);
 	for (i = 0; i < sim->nodes; i++) {
@@ -136,7 +136,7 @@ static void any_fault(struct sim *sim)
 		set_clock(sim, any(sim));
 		break;
 	case 0 ... 2:
-		crash(sim, any(sim));
+		faults_crash(sim, any(sim));
 		break;
 	case 3 ... 4:
 		any(sim)->fuse = sim_scaled(sim, 1, 500);
@@ -148,10 +148,10 @@ static void any_fault(struct sim *sim)
 		pause(sim, any(sim), 4 * SECOND_US);
 		break;
 	case 7:
-		split(sim, 1u << sim_below(sim, sim->nodes));
+		faults_split(sim, 1u << sim_below(sim, sim->nodes));
 		break;
 	case 8:
-		split(sim, sim_random(sim));
+		faults_split(sim, sim_random(sim));
 		break;
 	case 9:
 		cut_one(sim, false);
@@ -160,7 +160,7 @@ static void any_fault(struct sim *sim)
 		cut_one(sim, true);
 		break;
 	case 11 ... 13:
-		split(sim, 0);
+		faults_split(sim, 0);
 		break;
 	case 14:
 		for (i = sim_below(sim, 16); i; i--)
@@ -207,7 +207,7 @@ static void fault_of_leader(struct sim *sim)
 	u64 while_us = sim->config.election_ms * 4000ull;
 	struct node *node = faults_leader(sim);
 
-	split(sim, 0);
+	faults_split(sim, 0);
 	switch (sim_below(sim, 8)) {
 	case 0:
 		if (sim_below(sim, 2))
@@ -250,18 +250,23 @@ static void limit_sizes(struct sim *sim)
 	}
 }
 
-void faults_next(struct sim *sim)
+void faults_one(struct sim *sim)
 {
-	if (!sim->faults || !sim->config.faults--)
-		return;
 	if (sim->config.size_limits && sim_below(sim, 2))
 		limit_sizes(sim);
 	else if (sim->config.weather == WEATHER_MIXED || !sim_below(sim, 8))
 		any_fault(sim);
 	else if (sim->config.weather == WEATHER_MOVING)
-		split(sim, sim_random(sim));
+		faults_split(sim, sim_random(sim));
 	else
 		fault_of_leader(sim);
+}
+
+void faults_next(struct sim *sim)
+{
+	if (!sim->faults || !sim->config.faults--)
+		return;
+	faults_one(sim);
 	sim_push(sim, sim_below(sim, 2 * sim->config.fault_us), HAPPENS_FAULT, 0, 0);
 }
 
@@ -328,7 +333,7 @@ void faults_end(struct sim *sim)
 	memset(sim->network.narrow, 0, sizeof(sim->network.narrow));
 	if (sim->node[TWIN])
 		node_crash(sim->node[TWIN], "for good");
-	split(sim, 0);
+	faults_split(sim, 0);
 	if (sim->config.echo_us)
 		begin_echo(sim);
 	if (sim->config.loses)
@@ -337,6 +342,7 @@ void faults_end(struct sim *sim)
 		struct node *node = sim->node[i];
 
 		node->away = false;
+		node->flood = 0;
 		node->slow_us = 0;
 		node->fuse = 0;
 		node->doom = 0;

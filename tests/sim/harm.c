@@ -602,13 +602,11 @@ static void begin(struct sim *sim, struct node *node, enum harm harm)
 			 node->life);
 }
 
-void harm_next(struct sim *sim)
+void harm_one(struct sim *sim)
 {
 	struct node *node = sim->node[sim_below(sim, sim->nodes)];
 	enum harm harm = draw(sim);
 
-	if (!sim->faults)
-		return;
 	/* An image there is comes back as soon as it can be told from the disk. */
 	if (backup.node && sim_below(sim, 2)) {
 		node = sim->node[backup.node - 1];
@@ -618,6 +616,13 @@ void harm_next(struct sim *sim)
 	    !node->forgotten && !node->harm && harm_all_confirmed(sim) &&
 	    harm_may(sim, node))
 		begin(sim, node, harm);
+}
+
+void harm_next(struct sim *sim)
+{
+	if (!sim->faults)
+		return;
+	harm_one(sim);
 	sim_push(sim, sim_below(sim, 2 * sim->config.harm_us), HAPPENS_HARM, 0, 0);
 }
 

@@ -7,16 +7,16 @@
 
 #define NEW_NODES_MAX	3u	/* that one incident creates */
 
-static void wait_elections(struct sim *sim, u32 timeouts)
+void incident_wait(struct sim *sim, u32 timeouts)
 {
 	recover_run(sim, sim->now_us + timeouts * recover_election_us(sim), NULL);
 }
 
-static void expect_reason(struct node *node, u16 code)
+void incident_expect_reason(struct node *node, u16 code)
 {
 	struct paxos_view view;
 
-	wait_elections(node->sim, 2);
+	incident_wait(node->sim, 2);
 	paxos_replica_view(node->replica, &view);
 	if (view.reason_code != code || view.can_vote)
 		sim_fail(node->sim, "status: n%u should report reason %u, not %u (%s)", node->id,
@@ -24,16 +24,36 @@ static void expect_reason(struct node *node, u16 code)
 }
 
 /* Stop @node, and do not expect it to recover. */
-static void stop(struct node *node)
+void incident_stop(struct node *node)
 {
 	node_crash(node, "and stays down");
 	node->dead = true;
 }
 
-static void start(struct node *node)
+void incident_start(struct node *node)
 {
 	node->dead = false;
 	node_start(node);
+}
+
+static u64 awaited;
+
+static bool is_answered(struct sim *sim)
+{
+	return model_call_at(sim, awaited)->state != CALL_PENDING;
+}
+
+/* Submit the call @number to @node, and wait for its answer. */
+struct call *incident_call(struct node *node, u64 number)
+{
+	struct sim *sim = node->sim;
+
+	awaited = number;
+	node_take_call(node, number);
+	if (!recover_run(sim, sim->now_us + recover_patience_us(sim), is_answered))
+		sim_fail(sim, "liveness: n%u does not answer call %llu", node->id,
+			 (unsigned long long)number);
+	return model_call_at(sim, number);
 }
 
 static struct node *new_node(struct sim *sim)
@@ -49,7 +69,7 @@ static struct node *any_member(struct sim *sim)
 
 static void join(struct node *node)
 {
-	start(node);
+	incident_start(node);
 	recover_change(node->sim, PAXOS_MEMBER_ADD, node->id, 0);
 }
 
@@ -59,7 +79,7 @@ void incident_add_learner(struct sim *sim)
 }
 
 /* Leave the group with @size voters and no learners.  The oldest members stay. */
-static void resize(struct sim *sim, u32 size)
+void incident_resize(struct sim *sim, u32 size)
 {
 	u32 kept = 0, i;
 
@@ -76,16 +96,16 @@ static void missed_change(struct sim *sim)
 {
 	struct node *absent, *replaced, *added;
 
-	resize(sim, 3);
+	incident_resize(sim, 3);
 	absent = any_member(sim);
-	stop(absent);
+	incident_stop(absent);
 	replaced = any_member(sim);
 	added = new_node(sim);
 	join(added);
 	recover_change(sim, PAXOS_MEMBER_REPLACE, replaced->id, added->id);
 	admin_retire(sim, replaced);
-	stop(sim->node[sim_one_of(sim, recover_members(sim) & ~id_bit(added->id))]);
-	start(absent);
+	incident_stop(sim->node[sim_one_of(sim, recover_members(sim) & ~id_bit(added->id))]);
+	incident_start(absent);
 	recover_expect(sim, "after a missed membership change");
 }
 
@@ -96,14 +116,14 @@ static void blank_founder(struct sim *sim)
 
 	if (founder->joins)
 		return;
-	resize(sim, 3);
-	stop(founder);
-	wait_elections(sim, sim_below(sim, 3));
+	incident_resize(sim, 3);
+	incident_stop(founder);
+	incident_wait(sim, sim_below(sim, 3));
 	founder->harm = HARM_BLANK;
 	/* It must listen for long enough to hear the slowest of its peers. */
 	founder->election_ms = recover_election_us(sim) / 1000;
-	start(founder);
-	expect_reason(founder, PAXOS_REASON_ID_IN_USE);
+	incident_start(founder);
+	incident_expect_reason(founder, PAXOS_REASON_ID_IN_USE);
 }
 
 static bool is_not_joining(struct sim *sim, const struct call *call)
@@ -117,15 +137,15 @@ static void forgot_join(struct sim *sim)
 	struct call add = { .kind = CALL_MEMBER };
 	struct node *node;
 
-	resize(sim, sim_between(sim, 1, 3));
+	incident_resize(sim, sim_between(sim, 1, 3));
 	node = new_node(sim);
 	disk_format(sim, &node->disk, node->id, node->file | id_bit(node->id));
-	start(node);
+	incident_start(node);
 	add.change = admin_change_of(PAXOS_MEMBER_ADD, node->id, 0);
 	recover_command(sim, &add, is_not_joining, "a missing --join is not reported");
-	expect_reason(node, PAXOS_REASON_JOIN_REQUIRED);
+	incident_expect_reason(node, PAXOS_REASON_JOIN_REQUIRED);
 	recover_expect(sim, "next to a node formatted without --join");
-	stop(node);
+	incident_stop(node);
 	disk_format(sim, &node->disk, node->id, 0);
 	join(node);
 }
@@ -140,9 +160,9 @@ static void run_stale(struct node *node, struct disk_copy *copy)
 	disk_restore(&node->disk, copy);
 	node->mute = true;
 	node->harmed = HARMED_FORGETS;
-	start(node);
-	expect_reason(node, PAXOS_REASON_STALE_DISK);
-	stop(node);
+	incident_start(node);
+	incident_expect_reason(node, PAXOS_REASON_STALE_DISK);
+	incident_stop(node);
 	disk_restore(&node->disk, &true_disk);
 	node->mute = false;
 	node->forgotten = false;
@@ -159,21 +179,21 @@ static void stale_copy(struct sim *sim)
 	struct node *node;
 	u32 i;
 
-	resize(sim, 3);
+	incident_resize(sim, 3);
 	node = any_member(sim);
 	disk_save(&node->disk, &copy);
 	/* The copy falls behind in writes, and sometimes also in incarnations. */
 	for (i = 0; i < 4; i++) {
 		if (!sim_below(sim, 8)) {
-			stop(node);
-			start(node);
+			incident_stop(node);
+			incident_start(node);
 		}
 		recover_expect(sim, "after copying a disk");
 	}
-	wait_elections(sim, 2);
-	stop(node);
+	incident_wait(sim, 2);
+	incident_stop(node);
 	run_stale(node, &copy);
-	start(node);
+	incident_start(node);
 	recover_expect(sim, "with the true disk after a stale copy");
 }
 
@@ -198,17 +218,17 @@ static void late_barrier(struct sim *sim)
 	struct node *node;
 
 	/* With three voters, the request itself would confirm the leader. */
-	resize(sim, unconfirmed ? 4 : 3);
+	incident_resize(sim, unconfirmed ? 4 : 3);
 	node = any_member(sim);
-	stop(node);
-	start(node);
-	wait_elections(sim, 4);
+	incident_stop(node);
+	incident_start(node);
+	incident_wait(sim, 4);
 	sim->network.held_type = unconfirmed ? PAXOS_HEARTBEAT_ACK : PAXOS_BARRIER_ANSWER;
 	sim->network.held_until_us = sim->now_us + 15ull * sim->config.election_ms * 1000 / 8;
 	admin_barrier_at(sim, node, 0);
 	keep_proposing(sim, 2);
-	stop(node);
-	start(node);
+	incident_stop(node);
+	incident_start(node);
 	keep_proposing(sim, 10);
 	admin_barrier_at(sim, node, 0);
 	keep_proposing(sim, 4);
@@ -234,23 +254,23 @@ static void lagging_voter(struct sim *sim)
 	u64 trim;
 	u32 i;
 
-	resize(sim, 3);
+	incident_resize(sim, 3);
 	leader = faults_leader(sim);
 	node = sim->node[sim_one_of(sim, recover_members(sim) & ~id_bit(leader->id))];
-	stop(node);
+	incident_stop(node);
 	propose_small(leader, 4);
-	wait_elections(sim, 1);
+	incident_wait(sim, 1);
 	sim->network.held_type = PAXOS_LEARN;
 	sim->network.held_until_us = sim->now_us + 5000ull * sim->config.election_ms;
-	start(node);
+	incident_start(node);
 	for (i = 0; i < 100; i++)
 		propose_small(leader, 3);
 	trim = model_call(node, CALL_TRIM, 0);
 	model_call_at(sim, trim)->slot = node->delivered;
 	node_take_call(node, trim);
-	wait_elections(sim, 1);
-	stop(node);
-	start(node);
+	incident_wait(sim, 1);
+	incident_stop(node);
+	incident_start(node);
 }
 
 void incident_run(struct sim *sim)
@@ -262,6 +282,8 @@ void incident_run(struct sim *sim)
 		[INCIDENT_STALE_COPY] = stale_copy,
 		[INCIDENT_LATE_BARRIER] = late_barrier,
 		[INCIDENT_LAGGING_VOTER] = lagging_voter,
+		[INCIDENT_FORK] = fork_run,
+		[INCIDENT_FORGOTTEN_WINNER] = rivals_forget_winner,
 	};
 
 	/* The expected outcomes assume a reliable network and no change in progress. */

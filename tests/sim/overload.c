@@ -4,15 +4,14 @@
  * of the recovered group have an endless backlog, while every member also proposes one value at a
  * time.  No member may have to wait for the backlog of another.
  *
- * Time is measured by the log, in windows: PAXOS_WINDOW slots or PAXOS_OPEN_BYTES, whichever is
- * reached first.  The bounds therefore do not depend on the speed of the disks and the network.
+ * Time is measured by the log, in windows: the leader's pipeline of slots or PAXOS_OPEN_BYTES,
+ * whichever is reached first.  The bounds therefore do not depend on the disks and the network.
  * They do assume equal hosts, because a majority does not wait for a member that lags.
  */
 #include "../../kmod/core/consensus/consensus.h"
 #include "sim.h"
 
 #define WINDOW		((u64)PAXOS_OPEN_BYTES)
-#define SLOT_WEIGHT	(PAXOS_OPEN_BYTES / PAXOS_WINDOW)	/* of a small or empty slot */
 
 /* In windows. */
 #define WAIT_MAX	12u	/* for a single value */
@@ -179,7 +178,8 @@ static void count_slot(struct sim *sim, const struct slot_model *at)
 	bool stable = o->ballot && !is_basic(sim) && !o->transferring;
 	u32 i;
 
-	o->progress += port_max(at->entry.value.length, SLOT_WEIGHT);
+	o->progress += port_max(at->entry.value.length,
+				WINDOW / inside_pipeline(sim->node[o->leader]));
 	o->progress_us = sim->now_us;
 	for (i = 0; i < at->votes; i++) {
 		if (at->vote[i].ballot <= o->ballot)
@@ -335,6 +335,7 @@ static void level(struct sim *sim)
 
 	config->healed_drop_ppm = 0;
 	config->error_ppm = 0;
+	config->cramped = false;
 	config->link_rate = 0;
 	config->latency_us = sim_below(sim, 2) ? 100 : 1000;
 	config->jitter_us = sim_below(sim, config->latency_us / 2);
@@ -386,11 +387,16 @@ static void draw_loads(struct sim *sim, struct overload *o)
 static void begin(struct sim *sim)
 {
 	struct overload *o = calloc(1, sizeof(*o));
+	u32 i;
 
 	if (!o)
 		abort();
 	sim->overload = o;
 	o->members = recover_members(sim);
+	o->leader = __builtin_ctz(o->members);
+	/* A wide window takes eight times as long to simulate, so most runs keep the narrow one. */
+	for_each_node(i, o->members)
+		inside_set_pipeline(sim->node[i], PAXOS_WINDOW, !sim->config.wide);
 	trim(sim);
 	recover_run(sim, sim->now_us + recover_election_us(sim), NULL);
 	o->slot = sim->model.top;

@@ -57,9 +57,9 @@ struct node *clients_pick_node(struct sim *sim)
 	return sim->node[at];
 }
 
-static u64 try(struct sim *sim, u64 value)
+/* Propose @value at @node.  Returns the call, or 0 if the node has no room for it. */
+u64 clients_try(struct sim *sim, struct node *node, u64 value)
 {
-	struct node *node = clients_pick_node(sim);
 	u64 patience_us = sim_scaled(sim, sim->config.give_up_us / 10, sim->config.give_up_us);
 	u64 number;
 
@@ -70,6 +70,11 @@ static u64 try(struct sim *sim, u64 value)
 		sim_push(sim, patience_us, HAPPENS_GIVE_UP, node->index, number);
 	node_take_call(node, number);
 	return number;
+}
+
+static u64 try(struct sim *sim, u64 value)
+{
+	return clients_try(sim, clients_pick_node(sim), value);
 }
 
 /* A new value under the client's newest sequence. */
@@ -83,6 +88,27 @@ static u64 new_value(struct sim *sim, const struct client *client)
 	return number;
 }
 
+/* A value with the id of the previous one, which differs from it in one bit or in all bytes. */
+static u64 other_value(struct sim *sim, const struct client *client)
+{
+	u64 number = new_value(sim, client);
+	struct value *value = &sim->model.value[number - 1];
+
+	value->copy = value[-1].length >= 10 && number % 2;
+	if (value->copy)
+		value->length = value[-1].length;
+	return number;
+}
+
+/* It has lost count, and begins again at 1 with another value. */
+static void begin_again(struct sim *sim, const struct client *client)
+{
+	u64 number = new_value(sim, client);
+
+	sim->model.value[number - 1].sequence = 1;
+	try(sim, number);
+}
+
 static void begin(struct sim *sim, struct client *client, u32 i)
 {
 	client->sequence++;
@@ -92,10 +118,11 @@ static void begin(struct sim *sim, struct client *client, u32 i)
 		/* It left some out: what it has begun before may be outlived by this. */
 		client->sequence += sim_scaled(sim, 1, 4 * PAXOS_CLIENT_WINDOW);
 		client->open[i] = new_value(sim, client);
+		begin_again(sim, client);
 	} else {
-		/* Another thread of it has the same number: one of the two is chosen for both. */
+		/* Another thread of it has the same number: only one of the two is chosen. */
 		client->open[i] = new_value(sim, client);
-		try(sim, new_value(sim, client));
+		try(sim, other_value(sim, client));
 	}
 	client->call[i] = 0;
 }
@@ -163,7 +190,8 @@ void clients_answered(struct sim *sim, u64 number)
 		for (k = 0; k < OPEN_MAX; k++) {
 			if (client->open[k] != call->value)
 				continue;
-			client->over = call->state == CALL_REFUSED;
+			client->over = call->state == CALL_REFUSED &&
+				       call->why != PAXOS_WHY_DIFFERENT;
 			client->last = call->value;
 			client->open[k] = 0;
 			return;

@@ -208,7 +208,8 @@ static void noise_on_a_body_is_refused_or_walked(void)
 
 /*
  * An origin sends a sequence only once the one a window below is delivered;
- * what it sends comes in any order, and comes again.  Each is delivered once.
+ * what it sends comes in any order, and comes again.  Each is delivered once, also
+ * if the window gets the size of log format 6 meanwhile.
  */
 static void a_session_delivers_each_sequence_once(void)
 {
@@ -218,10 +219,13 @@ static void a_session_delivers_each_sequence_once(void)
 	u64 low = 1, done = 0;
 
 	while (done < SEQUENCES) {
-		id.sequence = random_below(16) ? low + random_below(PAXOS_DEDUP_WINDOW) :
+		if (done == SEQUENCES / 3 && !session.wide)
+			paxos_dedup_widen(&session);
+		id.sequence = random_below(16) ? low + random_below(paxos_dedup_window(&session)) :
 						 1 + random_below(low);
 		if (id.sequence > SEQUENCES)
 			continue;
+		expect(paxos_dedup_is_next(&session, &id) == (id.sequence <= low));
 		expect(paxos_dedup_delivered(&session, &id) == delivered[id.sequence]);
 		expect(paxos_dedup_deliver(&session, &id) == !delivered[id.sequence]);
 		done += !delivered[id.sequence];

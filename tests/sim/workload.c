@@ -62,5 +62,7 @@ void workload_begin(struct sim *sim)
 	sim_push(sim, sim->config.heartbeat_ms * 1000, HAPPENS_PROPOSE, 0, 0);
 	clients_begin(sim);
 	streams_begin(sim);
+	rivals_begin(sim);
+	wide_begin(sim);
 	admin_begin(sim);
 }

@@ -2,10 +2,10 @@
 /*
  * History: what the log says, slot by slot, by rules written down a second time.
  *
- * Who governs which slots (rule 13) and what is delivered (rule 8) follows from
+ * Who governs which slots (rule 13) and what is delivered (rules 8, 15) follows from
  * the chosen entries alone; here without the bounds that the core's table needs.
  * Slots come in order, when somebody delivers them for the first time: a node
- * that proposes in slot t has delivered all through t - PAXOS_WINDOW.
+ * that proposes in slot t has delivered all that determine its voters.
  */
 #include "../sim.h"
 
@@ -30,6 +30,8 @@ void history_exit(struct sim *sim)
 
 	for (i = 0; i < NODES_MAX; i++)
 		free(model->session[i].seen);
+	for (i = 0; i < model->clients; i++)
+		free(model->client[i].slot);
 	free(model->client);
 	free(model->table);
 }
@@ -41,16 +43,22 @@ const struct config_model *history_newest(struct sim *sim)
 	return &sim->model.config[sim->model.configs - 1];
 }
 
-/* config(@slot): the first one changed by all that was chosen through @slot - PAXOS_WINDOW. */
+/* Rule 13: the window of a node that has delivered @slot. */
+u32 history_window(const struct sim *sim, u64 slot)
+{
+	return sim->model.widened && slot >= sim->model.widened ? PAXOS_WIDE_WINDOW : PAXOS_WINDOW;
+}
+
+/* config(@slot). */
 const struct config_model *history_config(struct sim *sim, u64 slot)
 {
 	struct model *model = &sim->model;
 	u32 i = model->configs - 1;
 
-	if (slot > model->top + PAXOS_WINDOW)
+	if (slot > model->top + history_window(sim, model->top))
 		sim_fail(sim, "rule 13: slot %llu is used, and nobody knows who governs it",
 			 (ull)slot);
-	while (i && slot < model->config[i].slot + PAXOS_WINDOW)
+	while (i && slot < model->config[i].governs)
 		i--;
 	return &model->config[i];
 }
@@ -94,7 +102,7 @@ static bool change(struct sim *sim, u64 slot, const struct paxos_entry *entry)
 	u32 i;
 
 	if (!read_config(sim, entry, &config, &base) || base != newest->slot ||
-	    (newest->slot && slot < newest->slot + PAXOS_WINDOW))
+	    slot < newest->governs)
 		return false;
 	for (i = 0; i < NODES_MAX; i++)
 		if (config.members >> i & 1 && model->removed[i])
@@ -105,6 +113,7 @@ static bool change(struct sim *sim, u64 slot, const struct paxos_entry *entry)
 		if (newest->members & ~config.members & 1u << i)
 			model->removed[i] = slot;
 	config.slot = slot;
+	config.governs = slot + history_window(sim, slot);
 	model->config[model->configs++] = config;
 	trace(sim, "configuration of slot %llu: members 0x%x, voters 0x%x", (ull)slot,
 	      config.members, config.voters);
@@ -117,12 +126,27 @@ bool votes_no_more(const struct node *node)
 	return node->dead || node->mute || node->forgotten;
 }
 
+/* Extend the @array of *@room elements of @size bytes with zeros, so that it has @index. */
+static void *extend(void *array, u64 *room, u64 index, size_t size)
+{
+	u64 old = *room;
+
+	if (index < old)
+		return array;
+	*room = 2 * index + 8;
+	array = realloc(array, *room * size);
+	if (!array)
+		abort();
+	memset(array + old * size, 0, (*room - old) * size);
+	return array;
+}
+
 /* ---- origins ---- */
 
 static bool origin_delivers(struct sim *sim, const struct paxos_proposal_id *id)
 {
 	struct session_model *s = &sim->model.session[id->origin - 1];
-	u64 room;
+	u32 window = sim->model.checked_from ? PAXOS_WIDE_DEDUP_WINDOW : PAXOS_DEDUP_WINDOW;
 
 	if (!(history_newest(sim)->members >> (id->origin - 1) & 1) ||
 	    id->incarnation < s->incarnation)
@@ -130,7 +154,7 @@ static bool origin_delivers(struct sim *sim, const struct paxos_proposal_id *id)
 	if (id->incarnation > s->incarnation) {
 		s->incarnation = id->incarnation;
 		s->nonce = id->nonce;
-		s->newest = id->sequence;
+		s->through = 0;
 		if (s->room)
 			memset(s->seen, 0, s->room);
 	} else if (id->nonce != s->nonce) {
@@ -138,18 +162,16 @@ static bool origin_delivers(struct sim *sim, const struct paxos_proposal_id *id)
 	}
 	if (id->sequence >= 1u << 20)
 		sim_fail(sim, "sequence %llu is absurd", (ull)id->sequence);
-	if (id->sequence >= s->room) {
-		room = 2 * id->sequence + 256;
-		s->seen = realloc(s->seen, room);
-		if (!s->seen)
-			abort();
-		memset(s->seen + s->room, 0, room - s->room);
-		s->room = room;
-	}
-	if (id->sequence + PAXOS_DEDUP_WINDOW <= s->newest || s->seen[id->sequence])
+	/* So the window hides nothing: all that is below it was delivered. */
+	if (id->sequence > s->through + window)
+		sim_fail(sim, "rule 8: n%u sends sequence %llu before %llu is delivered",
+			 id->origin, (ull)id->sequence, (ull)s->through + 1);
+	s->seen = extend(s->seen, &s->room, id->sequence + 1, 1);
+	if (s->seen[id->sequence])
 		return false;
 	s->seen[id->sequence] = 1;
-	s->newest = port_max(s->newest, id->sequence);
+	while (s->seen[s->through + 1])
+		s->through++;
 	return true;
 }
 
@@ -157,12 +179,9 @@ static bool origin_delivers(struct sim *sim, const struct paxos_proposal_id *id)
 static bool origin_is_ready(struct sim *sim, const struct paxos_proposal_id *id)
 {
 	const struct session_model *s = &sim->model.session[id->origin - 1];
-	u64 i;
 
-	for (i = 1; i < id->sequence; i++)
-		if (id->incarnation != s->incarnation || i >= s->room || !s->seen[i])
-			return false;
-	return true;
+	return id->sequence == 1 ||
+	       (id->incarnation == s->incarnation && id->sequence <= s->through + 1);
 }
 
 /* ---- clients: the number is part of the id ---- */
@@ -202,6 +221,7 @@ static void evict_one(struct model *model)
 		if (model->client[i].live && (!oldest || model->client[i].used < oldest->used))
 			oldest = &model->client[i];
 	oldest->live = false;
+	model->evicted_used = oldest->used;
 	oldest->gone = ++model->evictions;
 	model->live_clients--;
 }
@@ -209,13 +229,58 @@ static void evict_one(struct model *model)
 /* Nothing is known of it any more: whatever it says now is a new client's. */
 static void forget_client(struct client_model *client)
 {
+	free(client->slot);
 	*client = (struct client_model) { .forgotten = true };
+}
+
+struct client_model *history_client(const struct sim *sim, u64 client_id)
+{
+	return &sim->model.client[client_id & ((1u << CLIENT_BITS) - 1)];
+}
+
+/* The slot that delivered @sequence of a client; 0: none, or the log has forgotten it. */
+u64 history_slot_of(const struct sim *sim, u64 client_id, u64 sequence)
+{
+	const struct client_model *c = history_client(sim, client_id);
+
+	return sequence < c->room ? c->slot[sequence] : 0;
+}
+
+/* Rule 14: the stream checksum of a client's values 1 to @through; 0: it must be unknown. */
+u64 history_stream(const struct sim *sim, u64 client_id, u64 through)
+{
+	const struct paxos_value *value;
+	u64 stream = 1, sequence, slot;
+
+	for (sequence = 1; sequence <= through; sequence++) {
+		slot = history_slot_of(sim, client_id, sequence);
+		if (!sim->model.checked_from || slot < sim->model.checked_from)
+			return 0;
+		value = &sim->model.slot[slot].entry.value;
+		stream ^= ~port_crc32c(~0u, value->data, value->length) ?: 1;
+		stream = random_next(&stream);
+	}
+	return stream;
 }
 
 /* Did the log forget it, so that what it had delivered may be delivered again? */
 bool history_forgot(const struct sim *sim, u64 client_id)
 {
-	return sim->model.client[client_id & ((1u << CLIENT_BITS) - 1)].forgotten;
+	return history_client(sim, client_id)->forgotten;
+}
+
+/* Rule 15: the no-op that raises the format to 6 names the last value, or a table after it. */
+static void name_last_value(struct sim *sim, u64 slot, u64 named)
+{
+	struct slot_model *at = &sim->model.slot[slot];
+
+	if (named == at->value_slot)
+		return;
+	if (named < at->value_slot || named >= slot || !sim->model.slot[named].tabled)
+		sim_fail(sim, "rule 15: the upgrade names slot %llu; the last value is in %llu",
+			 (ull)named, (ull)at->value_slot);
+	fault_did(FAULT_INEXACT);
+	at->last_value = named;
 }
 
 /* From the next slot on; by the rules of before, who has gone was known by a filter alone. */
@@ -238,7 +303,26 @@ static void raise_rules(struct sim *sim, u64 slot, u64 rules)
 	}
 	if (model->rules < PAXOS_LOG_FORMAT_ORDER && rules >= PAXOS_LOG_FORMAT_ORDER)
 		model->ordered_from = slot;
+	if (rules >= PAXOS_LOG_FORMAT_CHECKED)
+		model->checked_from = slot;
 	model->rules = rules;
+}
+
+static void apply_format(struct sim *sim, u64 slot, const struct paxos_proposal_id *id)
+{
+	struct model *model = &sim->model;
+
+	if (slot > 1 && id->nonce == 1 && !model->widened) {
+		if (!model->checked_from)
+			sim_fail(sim, "rule 13: slot %llu widens a log of format %llu", (ull)slot,
+				 (ull)model->rules);
+		trace(sim, "the log is wide after slot %llu", (ull)slot);
+		fault_did(FAULT_WIDENED);
+		model->widened = slot;
+	}
+	raise_rules(sim, slot, id->sequence);
+	if (slot > 1 && slot == model->checked_from)
+		name_last_value(sim, slot, id->incarnation);
 }
 
 /* @type: how the core delivers it, where only its filter of evicted clients knows. */
@@ -247,7 +331,6 @@ static bool client_delivers(struct sim *sim, u64 slot, const struct paxos_propos
 	struct model *model = &sim->model;
 	u32 number = id->incarnation & ((1u << CLIENT_BITS) - 1);
 	struct client_model *c;
-	u64 ahead;
 
 	if (number >= model->clients || id->incarnation != history_client_id(number))
 		sim_fail(sim, "validity: slot %llu is of a client that never was", (ull)slot);
@@ -265,17 +348,11 @@ static bool client_delivers(struct sim *sim, u64 slot, const struct paxos_propos
 		c->live = true;
 		model->live_clients++;
 	}
-	if (id->sequence > c->newest) {
-		ahead = id->sequence - c->newest;
-		c->seen = ahead < 64 ? c->seen << ahead | 1 : 1;
-		c->newest = id->sequence;
-		c->used = slot;
-		return true;
-	}
-	ahead = c->newest - id->sequence;
-	if (ahead >= PAXOS_CLIENT_WINDOW || c->seen >> ahead & 1)
+	c->slot = extend(c->slot, &c->room, id->sequence, sizeof(*c->slot));
+	if (id->sequence + PAXOS_CLIENT_WINDOW <= c->newest || c->slot[id->sequence])
 		return false;
-	c->seen |= 1ull << ahead;
+	c->slot[id->sequence] = slot;
+	c->newest = port_max(c->newest, id->sequence);
 	c->used = slot;
 	return true;
 }
@@ -290,17 +367,21 @@ static bool is_in_order(struct sim *sim, u64 slot, const struct paxos_proposal_i
 			 (ull)slot);
 	if (!id->client)
 		return origin_is_ready(sim, id);
-	c = &sim->model.client[id->incarnation & ((1u << CLIENT_BITS) - 1)];
+	c = history_client(sim, id->incarnation);
 	return id->sequence <= (c->live ? c->newest : 0) + 1;
 }
 
-/* The entry of the next slot: as what is it to be delivered? */
-u8 history_apply(struct sim *sim, u64 slot, const struct paxos_entry *entry, u8 type)
+static u8 type_of(struct sim *sim, u64 slot, const struct slot_model *at)
 {
+	const struct paxos_entry *entry = &at->entry;
 	const struct paxos_proposal_id *id = &entry->id;
+	bool loses = entry->condition && entry->condition != at->last_value + 1;
 
 	if (entry->type == PAXOS_ENTRY_FORMAT)
-		raise_rules(sim, slot, id->sequence);
+		apply_format(sim, slot, id);
+	if (entry->condition && !sim->model.checked_from)
+		sim_fail(sim, "upgrade: slot %llu is conditional before the log supports that",
+			 (ull)slot);
 	if (slot == 1 && !sim->config.upgrade && sim->model.rules != PAXOS_LOG_FORMAT)
 		sim_fail(sim, "upgrade: a new group does not begin with the newest log format");
 	if (entry->type == PAXOS_ENTRY_NOOP || entry->type == PAXOS_ENTRY_FORMAT)
@@ -312,11 +393,30 @@ u8 history_apply(struct sim *sim, u64 slot, const struct paxos_entry *entry, u8 
 		fault_did(FAULT_EARLY);
 		return PAXOS_ENTRY_NOOP;
 	}
-	if (!(id->client ? client_delivers(sim, slot, id, type) : origin_delivers(sim, id)))
+	/* Rule 15: a client's loser leaves no trace, and a node's uses up its id. */
+	if (id->client ? loses || !client_delivers(sim, slot, id, at->type) :
+			 !origin_delivers(sim, id) || loses)
 		return PAXOS_ENTRY_NOOP;
 	if (entry->type == PAXOS_ENTRY_CONFIG && !change(sim, slot, entry))
 		return PAXOS_ENTRY_NOOP;
 	return entry->type;
+}
+
+/* The next @slot has its entry: as what is it to be delivered? */
+u8 history_apply(struct sim *sim, u64 slot)
+{
+	struct slot_model *at = &sim->model.slot[slot];
+	u8 type;
+
+	at->last_value = at[-1].last_value;
+	at->value_slot = at[-1].value_slot;
+	at->count = at[-1].count;
+	type = type_of(sim, slot, at);
+	if (type == PAXOS_ENTRY_VALUE) {
+		at->last_value = slot;
+		at->value_slot = slot;
+	}
+	return type;
 }
 
 /* ---- the core's table, from the first slot on ---- */

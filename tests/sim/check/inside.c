@@ -9,18 +9,18 @@
 /* What the replica still waits for; NULL: nothing. */
 const char *inside_busy(const struct node *node)
 {
-	const struct paxos_replica *r = node->replica;
+	struct paxos_replica *r = node->replica;
 	u32 i;
 
 	if (r->turns.members && !paxos_leads(r))
 		return "queue of who does not lead";
 	if (r->pending.waiting_head != r->pending.waiting_tail || r->pending.waiting_bytes)
 		return "waiting proposals";
-	for (i = 0; i < PAXOS_DEDUP_WINDOW; i++)
-		if (r->pending.outstanding[i].entry.type)
+	for (i = 0; i < paxos_own_max(r); i++)
+		if (paxos_own_at(r, i)->entry.type)
 			return "outstanding proposals";
-	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
-		if (r->pending.clients.element[i].entry.type)
+	for (i = 0; i < (r->wide ? PAXOS_WIDE_CLIENTS : PAXOS_CLIENTS_OUTSTANDING); i++)
+		if (paxos_client_elements(r)[i].entry.type)
 			return "clients' proposals";
 	if (r->pending.order.first || r->pending.order.last || r->pending.order.early)
 		return "the list of ordered proposals";
@@ -51,17 +51,54 @@ void inside_come_round(struct node *node)
 	((struct paxos_replica *)node->replica)->next_index = 0;
 }
 
+/* As if the node had measured that its path needs @slots.  If @lasting, it measures no more. */
+void inside_set_pipeline(struct node *node, u32 slots, bool lasting)
+{
+	node->replica->pipeline.slots = slots;
+	if (lasting)
+		node->replica->pipeline.goal = ~0u;
+}
+
+u32 inside_pipeline(const struct node *node)
+{
+	return paxos_pipeline_slots(node->replica);
+}
+
+/* The slots that the node has proposed in as the leader, and not delivered. */
+u64 inside_in_flight(const struct node *node)
+{
+	const struct paxos_replica *r = node->replica;
+
+	if (!paxos_leads(r) || r->proposer.next_slot <= r->delivered)
+		return 0;
+	return r->proposer.next_slot - r->delivered - 1;
+}
+
+/* Rule 16 must never fire between nodes that have the model's log. */
+void inside_check_history(const struct node *node)
+{
+	const struct paxos_replica *r = node->replica;
+	u32 i;
+
+	if (node->forked)
+		return;
+	for_each_node(i, r->history.differing)
+		if (!node->sim->node[r->member[i].node - 1]->forked)
+			sim_fail(node->sim, "rule 16: n%u believes that n%u has another history",
+				 node->id, r->member[i].node);
+}
+
 /* Rule 13: whose votes does the node count in @slot?  It must be those of all others. */
 void inside_check_governs(const struct node *node, u64 slot)
 {
 	const struct paxos_replica *r = node->replica;
 	const struct paxos_config *config = paxos_table_config(&r->table, slot);
 
-	if (r->crosscheck.dissenters)
+	if (r->crosscheck.dissenters & ~r->history.differing)
 		sim_fail(node->sim, "rule 13: n%u believes that others differ about who votes, and nobody does",
 			 node->id);
 	/* Elsewhere nobody counts votes: it is long decided, or who governs it is not known. */
-	if (slot <= r->table.slot || slot > r->table.slot + PAXOS_WINDOW || !config->members)
+	if (slot <= r->table.slot || slot > r->table.slot + paxos_window(r) || !config->members)
 		return;
 	if (config->slot != history_config(node->sim, slot)->slot)
 		sim_fail(node->sim, "rule 13: for n%u the configuration of slot %llu governs slot %llu; it is that of %llu",
@@ -77,6 +114,8 @@ void inside_check_counted(const struct node *node, const struct paxos_message *v
 	struct paxos_item range;
 	u64 slot;
 
+	if (node->forked)
+		return;
 	if (node->replica->proposer.open_bytes > PAXOS_OPEN_BYTES + PAXOS_VALUE_MAX)
 		fault_did(FAULT_WIDE);
 	while (paxos_message_next(votes, &cursor, &range)) {

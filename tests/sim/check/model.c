@@ -60,7 +60,10 @@ u64 model_key(const struct paxos_entry *entry)
 	key = random_next(&key) ^ entry->id.nonce;
 	key = random_next(&key) ^ entry->id.sequence;
 	key = random_next(&key) ^ paxos_entry_flags(entry);
+	key = random_next(&key) ^ entry->condition;
 	key = random_next(&key) ^ entry->value.length;
+	if (entry->value.data)
+		key = random_next(&key) ^ entry->value.data[entry->value.length - 1];
 	key = random_next(&key) ^ word;
 	return random_next(&key) | 1;
 }
@@ -198,7 +201,11 @@ void model_record(struct node *node, const struct paxos_record *record)
 {
 	struct flight *flight = node->disk.flight;
 
+	if (node->forked && record->type != PAXOS_RECORD_ACCEPTED)
+		return;
 	switch (record->type) {
+	case PAXOS_RECORD_DIVERGED:
+		sim_fail(node->sim, "rule 16: n%u records that it has diverged", node->id);
 	case PAXOS_RECORD_ACCEPTED:
 		flight->vote[flight->votes].slot = record->slot;
 		flight->vote[flight->votes].ballot = record->ballot;
@@ -216,6 +223,7 @@ void model_record(struct node *node, const struct paxos_record *record)
 			sim_fail(node->sim, "rule 6: n%u trims to slot %llu, and durably knows what is chosen through %llu",
 				 node->id, (ull)record->slot, (ull)node->recorded);
 		check_table(node, record);
+		model_slot(node->sim, record->slot)->tabled = true;
 		flight->commit = port_max(flight->commit, record->slot);
 		flight->table = port_max(flight->table, record->slot);
 		if (node->state == NODE_UP && installs(node, record->slot))
@@ -239,6 +247,8 @@ void model_gathered(struct node *node)
 	struct sim *sim = node->sim;
 	u32 i;
 
+	if (node->forked)
+		return;
 	if (flight->vow.promised < node->gathered_promise)
 		sim_fail(sim, "n%u lowers its promise", node->id);
 	if (flight->vow.ballot_used > flight->vow.promised)
@@ -290,11 +300,25 @@ static void begun_anew(struct node *node)
 	}
 }
 
+/* Until its history is compared, a node that returns from a fork may vote for the model's log. */
+static void count_forked_votes(struct node *node)
+{
+	const struct flight *flight = node->disk.flight;
+	u32 i;
+
+	for (i = 0; node->sim->forked && i < flight->votes; i++)
+		accepted(node, flight->vote[i].slot, flight->vote[i].ballot, flight->vote[i].key);
+}
+
 void model_written(struct node *node)
 {
 	const struct flight *flight = node->disk.flight;
 	u32 i;
 
+	if (node->forked) {
+		count_forked_votes(node);
+		return;
+	}
 	node->promised = port_max(node->promised, flight->vow.promised);
 	node->ballot_used = port_max(node->ballot_used, flight->vow.ballot_used);
 	node->recorded = port_max(node->recorded, flight->commit);
@@ -328,7 +352,7 @@ void model_replayed(struct node *node, const struct paxos_record *record)
 
 	if (record->type == PAXOS_RECORD_PEER)
 		node->replayed_pins |= 1u << (record->slot - 1);
-	if (record->type != PAXOS_RECORD_ACCEPTED || record->slot <= node->trimmed)
+	if (record->type != PAXOS_RECORD_ACCEPTED || record->slot <= node->trimmed || node->forked)
 		return;
 	if (record->faulty) {
 		vote = model_vote(node->sim, record->slot, record->ballot);

@@ -59,7 +59,7 @@ static bool alone(struct node *node)
 	struct sim *sim = node->sim;
 
 	return history_majority(sim, node->delivered + 1, self) &&
-	       history_majority(sim, node->delivered + PAXOS_WINDOW, self);
+	       history_majority(sim, node->delivered + history_window(sim, node->delivered), self);
 }
 
 /* Rule 3: a ballot belongs to one start of its owner. */
@@ -211,7 +211,7 @@ static void may_propose(struct node *node, const struct ballot_model *b, u64 slo
 	if (slot < b->first)
 		sim_fail(node->sim, "rule 3: ballot %llu.%u proposes in slot %llu, and asked from %llu on",
 			 BALLOT(b->ballot), (ull)slot, (ull)b->first);
-	if (slot > node->delivered + PAXOS_WINDOW)
+	if (slot > node->delivered + history_window(node->sim, node->delivered))
 		sim_fail(node->sim, "rule 13: n%u proposes in slot %llu, and knows the log through %llu",
 			 node->id, (ull)slot, (ull)node->delivered);
 	for (i = 0; i < node->sim->nodes; i++)
@@ -312,7 +312,7 @@ static void say_claim(struct node *node, u64 promised, u64 durable)
 			 node->id, (ull)durable, (ull)node->recorded);
 }
 
-/* Rule 7: who has forgotten says nothing that counts. */
+/* A node that has lost durable state or has diverged says nothing that counts. */
 static void say_nothing(struct node *node, u8 type)
 {
 	switch (type) {
@@ -325,7 +325,7 @@ static void say_nothing(struct node *node, u8 type)
 	case PAXOS_HEARTBEAT:
 	case PAXOS_HEARTBEAT_ACK:
 	case PAXOS_BARRIER_ANSWER:
-		sim_fail(node->sim, "rule 7: n%u has forgotten, and sends a %s", node->id,
+		sim_fail(node->sim, "rules 7, 16: n%u must not vote, and sends a %s", node->id,
 			 paxos_message_name(type));
 	}
 }
@@ -350,6 +350,10 @@ void model_send(struct node *node, const struct paxos_message *m)
 
 	if (node->failed)
 		sim_fail(sim, "n%u speaks after its disk failed", node->id);
+	if (node->stopped)
+		say_nothing(node, m->type);
+	if (node->forked)
+		return;
 	/* Whose disk is another, knows nothing of it: it may ask for votes, which nobody hears. */
 	if (node->mute && !node->forgotten &&
 	    (m->type == PAXOS_PREVOTE || m->type == PAXOS_PREPARE))

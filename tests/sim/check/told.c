@@ -60,15 +60,18 @@ u64 model_new_value(struct sim *sim, u32 length)
 	return model->values;
 }
 
-/* Its bytes: its number, then a byte again and again. */
+/* Its bytes: its number, then a byte again and again.  A copy needs at least 10 bytes. */
 struct paxos_buf *model_value(struct sim *sim, u64 number)
 {
 	u32 length = sim->model.value[number - 1].length;
+	bool copy = sim->model.value[number - 1].copy;
 	struct paxos_buf *buf = buf_new(length);
 
+	number -= copy;
 	memset(buf->data, (u8)number, length);
 	if (length >= 8)
 		memcpy(buf->data, &number, 8);
+	buf->data[length - 1] ^= copy;
 	return buf;
 }
 
@@ -76,6 +79,7 @@ struct paxos_buf *model_value(struct sim *sim, u64 number)
 u64 model_number(struct sim *sim, const struct paxos_value *value)
 {
 	u64 number = 0;
+	bool copy;
 
 	if (value->length < 8) {
 		if (!sim->model.tiny[value->length][value->data[0]])
@@ -86,17 +90,28 @@ u64 model_number(struct sim *sim, const struct paxos_value *value)
 	if (!number || number > sim->model.values ||
 	    sim->model.value[number - 1].length != value->length)
 		sim_fail(sim, "validity: a value was never proposed");
+	copy = number < sim->model.values && sim->model.value[number].copy &&
+	       value->data[value->length - 1] == (u8)(number ^ 1);
 	/* All bytes are equal if each equals the next. */
 	if (value->length > 8 &&
 	    (value->data[8] != (u8)number ||
-	     memcmp(value->data + 8, value->data + 9, value->length - 9)))
+	     memcmp(value->data + 8, value->data + 9, value->length - 9 - copy)))
 		sim_fail(sim, "validity: a value was altered");
-	return number;
+	return number + copy;
 }
 
 /* ---- what is delivered ---- */
 
-static void deliver_value(struct sim *sim, const struct slot_model *at, u64 slot)
+/* The counter is linearizable if each winner has read the count that it replaces. */
+static void deliver_winner(struct sim *sim, struct slot_model *at, const struct value *value)
+{
+	fault_did(FAULT_WON);
+	if (++at->count != value->count && value->count)
+		sim_fail(sim, "rule 15: a rival sets the counter from %llu to %llu",
+			 (ull)at->count - 1, (ull)value->count);
+}
+
+static void deliver_value(struct sim *sim, struct slot_model *at, u64 slot)
 {
 	u64 number = model_number(sim, &at->entry.value);
 	struct value *value;
@@ -111,6 +126,15 @@ static void deliver_value(struct sim *sim, const struct slot_model *at, u64 slot
 	if (value->slot && !(value->client && history_forgot(sim, value->client)))
 		sim_fail(sim, "exactly once: value %llu was delivered in slot %llu and again in %llu",
 			 (ull)number, (ull)value->slot, (ull)slot);
+	if (at->entry.condition != value->condition)
+		sim_fail(sim, "validity: value %llu was proposed under another condition",
+			 (ull)number);
+	if (value->refused == PAXOS_WHY_LOST ||
+	    (value->refused && !history_forgot(sim, value->client)))
+		sim_fail(sim, "rules 14, 15: value %llu was refused, and is delivered",
+			 (ull)number);
+	if (value->condition)
+		deliver_winner(sim, at, value);
 	if (!value->calls)
 		sim_fail(sim, "rule 11: value %llu was withdrawn, and is delivered", (ull)number);
 	if (value->after && !sim->model.value[value->after - 1].slot)
@@ -134,17 +158,18 @@ static void deliver_first(struct sim *sim, struct slot_model *at, const struct p
 	at->type = chosen->type;
 	at->entry = chosen->entry;
 	at->entry.value.buf = NULL;
+	at->entry.value.crc = 0;
 	if (value->length) {
 		copy = buf_new(value->length);
 		memcpy(copy->data, value->data, value->length);
 		at->entry.value.buf = copy;
 		at->entry.value.data = copy->data;
 	}
-	type = history_apply(sim, chosen->slot, &at->entry, at->type);
+	type = history_apply(sim, chosen->slot);
 	if (at->entry.type == PAXOS_ENTRY_VALUE)
 		deliver_value(sim, at, chosen->slot);
 	if (at->type != type)
-		sim_fail(sim, "rules 8, 13: slot %llu of n%u is delivered as type %u; it is %u",
+		sim_fail(sim, "rules 8, 13, 15: slot %llu of n%u is delivered as type %u; it is %u",
 			 (ull)chosen->slot, at->entry.id.origin, at->type, type);
 	sim->model.top = chosen->slot;
 }
@@ -282,6 +307,10 @@ void model_deliver(struct node *node, const struct paxos_chosen *chosen)
 	u64 key = lost ? 0 : model_key(&chosen->entry);
 	struct vote *vote;
 
+	if (node->forked) {
+		deliver_next(node, chosen);
+		return;
+	}
 	model_must_be_chosen(sim, "a delivery", chosen->slot, key);
 	note_unsent_proposal(node, chosen->slot, chosen->ballot);
 	vote = model_vote(sim, chosen->slot, chosen->ballot);
@@ -322,10 +351,19 @@ void model_end_call(struct sim *sim, u64 number, u8 state)
 			 (ull)call->value);
 	if (value->overload)
 		overload_answered(sim, number);
+	else if (value->rival)
+		rivals_answered(sim, number);
 	else if (value->stream)
 		streams_answered(sim, number);
 	else if (value->client)
 		clients_answered(sim, number);
+}
+
+/* Rule 14: does @slot hold another value than @call proposes, with a checksum in the table? */
+static bool is_known_to_differ(struct sim *sim, const struct call *call, u64 slot)
+{
+	return sim->model.checked_from && slot > sim->model.checked_from &&
+	       model_number(sim, &sim->model.slot[slot].entry.value) != call->value;
 }
 
 static void value_chosen(struct node *node, u64 number, const struct paxos_answer *answer)
@@ -343,6 +381,9 @@ static void value_chosen(struct node *node, u64 number, const struct paxos_answe
 			     (value->length >= 8 && value->slot != answer->slot)))
 		sim_fail(sim, "call %llu is answered as chosen in slot %llu, where it is not",
 			 (ull)number, (ull)answer->slot);
+	if (value->client && is_known_to_differ(sim, model_call_at(sim, number), answer->slot))
+		sim_fail(sim, "rule 14: call %llu is answered with the slot of another value",
+			 (ull)number);
 	sim->model.answered = port_max(sim->model.answered, answer->slot);
 	model_end_call(sim, number, CALL_CHOSEN);
 }
@@ -355,7 +396,7 @@ static void value_chosen(struct node *node, u64 number, const struct paxos_answe
 static bool is_outlived(const struct node *node, const struct call *call, const struct value *value)
 {
 	const struct model *model = &node->sim->model;
-	const struct client_model *c = &model->client[value->client & 0xffff];
+	const struct client_model *c = history_client(node->sim, value->client);
 
 	return value->sequence + PAXOS_CLIENT_WINDOW <= c->newest || c->gone || c->forgotten ||
 	       ((model->rules < 2 || call->delivered <= model->raised) &&
@@ -366,29 +407,126 @@ static bool is_outlived(const struct node *node, const struct call *call, const 
 static void value_stale(struct node *node, u64 number)
 {
 	struct sim *sim = node->sim;
-	const struct value *value = &sim->model.value[model_call_at(sim, number)->value - 1];
+	const struct call *call = model_call_at(sim, number);
+	const struct value *value = &sim->model.value[call->value - 1];
+	const struct client_model *c;
 
 	if (!value->client)
 		sim_fail(sim, "call %llu is answered as a client's would be", (ull)number);
-	if (!is_outlived(node, model_call_at(sim, number), value))
+	if (!is_outlived(node, call, value))
 		sim_fail(sim, "rule 8: call %llu of a client is answered as outlived, and is not",
 			 (ull)number);
+	c = history_client(sim, value->client);
+	if (value->sequence == 1 && c->live && !c->forgotten &&
+	    call->delivered > sim->model.raised &&
+	    is_known_to_differ(sim, call, history_slot_of(sim, value->client, 1)))
+		sim_fail(sim, "rule 14: call %llu is not told that value 1 differs", (ull)number);
 	model_end_call(sim, number, CALL_REFUSED);
 }
 
-/* Handle the answers that only ordered proposals get.  Returns false for any other. */
+/* Rule 14: was another value delivered under the id of @call, in @slot unless that is 0? */
+static bool is_different(struct node *node, const struct call *call, u64 slot)
+{
+	struct sim *sim = node->sim;
+	const struct value *value = &sim->model.value[call->value - 1];
+	u64 used;
+
+	if (!value->client || history_forgot(sim, value->client))
+		return value->client;
+	used = history_slot_of(sim, value->client, value->sequence);
+	return used <= node->delivered && is_known_to_differ(sim, call, used) &&
+	       (slot ? slot == used : value->sequence == 1 && is_outlived(node, call, value));
+}
+
+/* Rule 15: a slot since @call in which its value lost to the one in slot @last; 0: none. */
+static u64 losing_slot(struct node *node, const struct call *call, u64 last)
+{
+	const struct slot_model *at;
+	u64 slot;
+
+	for (slot = call->delivered + 1; slot <= node->delivered; slot++) {
+		at = &node->sim->model.slot[slot];
+		if (at->entry.condition && at->entry.condition != last + 1 &&
+		    at->last_value == last &&
+		    model_number(node->sim, &at->entry.value) == call->value)
+			return slot;
+	}
+	return 0;
+}
+
+/* Rule 15: may a client's copy that lost in @slot still win, or have won and been forgotten? */
+static bool is_uncertain(const struct model *model, const struct value *value, u64 slot)
+{
+	u64 after = value->condition - 1;
+
+	return value->client && (after > slot || (model->evictions >= PAXOS_EVICTED_MAX &&
+						  after < model->evicted_used));
+}
+
+/* Handle the verdicts of rules 14 and 15.  Returns false for any other answer. */
+static bool answer_verdict(struct node *node, u64 number, const struct paxos_answer *answer)
+{
+	struct sim *sim = node->sim;
+	struct call *call = model_call_at(sim, number);
+	struct value *value = &sim->model.value[call->value - 1];
+	u8 outcome = PAXOS_OUTCOME_REFUSED;
+	bool true_answer;
+	u64 slot;
+
+	switch (answer->why) {
+	case PAXOS_WHY_DIFFERENT:
+		fault_did(FAULT_DIFFERENT);
+		true_answer = is_different(node, call, answer->slot);
+		value->refused = value->refused ?: answer->why;
+		break;
+	case PAXOS_WHY_LOST:
+		fault_did(FAULT_LOSER);
+		true_answer = losing_slot(node, call, answer->slot) && !value->slot;
+		value->refused = answer->why;
+		break;
+	case PAXOS_WHY_UNCERTAIN:
+		fault_did(FAULT_UNCERTAIN);
+		outcome = PAXOS_OUTCOME_STALE;
+		slot = losing_slot(node, call, answer->slot);
+		true_answer = slot && is_uncertain(&sim->model, value, slot);
+		break;
+	default:
+		return false;
+	}
+	if (!true_answer || answer->outcome != outcome)
+		sim_fail(sim, "rules 14, 15: call %llu gets the false answer %u with slot %llu",
+			 (ull)number, answer->why, (ull)answer->slot);
+	model_end_call(sim, number, CALL_REFUSED);
+	return true;
+}
+
+/* Rule 14: @answer says how far the stream of @client has come, and what it was until then. */
+static bool is_stream_true(struct node *node, u64 client, const struct paxos_answer *answer)
+{
+	u64 slot = history_slot_of(node->sim, client, answer->slot);
+
+	if (answer->checksum)
+		fault_did(FAULT_STREAM);
+	return history_forgot(node->sim, client) ||
+	       (slot && slot <= node->delivered &&
+		answer->checksum == history_stream(node->sim, client,
+						   answer->slot - PAXOS_CLIENT_WINDOW));
+}
+
+/* Handle the answers that only ordered or conditional proposals get.  False for any other. */
 static bool answer_ordered(struct node *node, u64 number, const struct paxos_answer *answer)
 {
 	struct sim *sim = node->sim;
 	struct call *call = model_call_at(sim, number);
 	const struct value *value = &sim->model.value[call->value - 1];
 	const struct value *before = value->after ? &sim->model.value[value->after - 1] : NULL;
+	u64 since = call->ordered ? sim->model.ordered_from : sim->model.checked_from;
 	u8 state = CALL_NEVER;
 	bool true_answer;
 
 	switch (answer->why) {
 	case PAXOS_WHY_NOT_FINALIZED:
-		true_answer = !sim->model.ordered_from || sim->model.ordered_from > node->delivered;
+		true_answer = !since || since > node->delivered;
 		break;
 	case PAXOS_WHY_GAP:
 		fault_did(FAULT_GAP);
@@ -401,15 +539,15 @@ static bool answer_ordered(struct node *node, u64 number, const struct paxos_ans
 	case PAXOS_WHY_DELIVERED:
 		state = CALL_CHOSEN;
 		true_answer = value->client && value->slot &&
-			      answer->slot >= value->sequence + PAXOS_CLIENT_WINDOW;
+			      answer->slot >= value->sequence + PAXOS_CLIENT_WINDOW &&
+			      is_stream_true(node, value->client, answer);
 		break;
 	default:
 		return false;
 	}
-	if (!true_answer || !call->ordered)
+	if (!true_answer || !(call->ordered || value->condition))
 		sim_fail(sim, "order: call %llu gets the false answer %u", (ull)number,
 			 answer->why);
-	call->why = answer->why;
 	model_end_call(sim, number, state);
 	return true;
 }
@@ -418,7 +556,7 @@ static void answer_value(struct node *node, u64 number, const struct paxos_answe
 {
 	struct sim *sim = node->sim;
 
-	if (answer_ordered(node, number, answer))
+	if (answer_verdict(node, number, answer) || answer_ordered(node, number, answer))
 		return;
 	switch (answer->outcome) {
 	case PAXOS_OUTCOME_CHOSEN:
@@ -493,7 +631,7 @@ static void change_done(struct node *node, const struct call *call)
 	if (!k)
 		return;
 	for (i = 0; i < sim->nodes; i++)
-		if (sim->node[i]->recorded >= sim->model.config[k].slot + PAXOS_WINDOW - 1)
+		if (sim->node[i]->recorded >= sim->model.config[k].governs - 1)
 			know |= 1u << i;
 	if (__builtin_popcount(know & sim->model.config[k].voters) <=
 	    __builtin_popcount(sim->model.config[k].voters) / 2)
@@ -534,8 +672,6 @@ static void answer_command(struct node *node, u64 number, const struct paxos_ans
 {
 	struct call *call = model_call_at(node->sim, number);
 
-	call->why = answer->why;
-	call->answer = answer->slot;
 	switch (answer->outcome) {
 	case PAXOS_OUTCOME_CHOSEN:
 		command_done(node, call, answer->slot);
@@ -559,13 +695,18 @@ static void answer_command(struct node *node, u64 number, const struct paxos_ans
 void model_answer(struct node *node, const struct paxos_answer *answer)
 {
 	struct sim *sim = node->sim;
-	const struct call *call = model_call_at(sim, answer->cookie);
+	struct call *call = model_call_at(sim, answer->cookie);
 
 	if (call->node != node->index || call->life != node->life)
 		sim_fail(sim, "an answer to another node's caller");
 	trace(sim, "n%u.%u answers call %llu: %u why %u slot %llu", node->id, node->life,
 	      (ull)answer->cookie, answer->outcome, answer->why, (ull)answer->slot);
-	if (call->kind == CALL_VALUE)
+	call->why = answer->why;
+	call->answer = answer->slot;
+	if (node->forked)
+		model_end_call(sim, answer->cookie, answer->outcome == PAXOS_OUTCOME_CHOSEN ?
+						    CALL_CHOSEN : CALL_UNKNOWN);
+	else if (call->kind == CALL_VALUE)
 		answer_value(node, answer->cookie, answer);
 	else
 		answer_command(node, answer->cookie, answer);
