@@ -76,7 +76,7 @@ static void a_long_path_widens_the_log(struct kunit *test)
 {
 	struct lab *lab = start(test);
 
-	saturate(lab, A, 10, 10, 2);
+	saturate(lab, A, 10, 10, 1);
 	KUNIT_EXPECT_TRUE(test, lab_view(lab, B)->wide);
 	KUNIT_EXPECT_LE(test, lab_view(lab, A)->pipeline, 4 * PAXOS_WINDOW);
 	saturate(lab, A, 10, 10, 2);
