@@ -179,7 +179,7 @@ static void count_slot(struct sim *sim, const struct slot_model *at)
 	u32 i;
 
 	o->progress += port_max(at->entry.value.length,
-				WINDOW / inside_pipeline(sim->node[o->leader]));
+				WINDOW / paxos_replica_pipeline(sim->node[o->leader]->replica));
 	o->progress_us = sim->now_us;
 	for (i = 0; i < at->votes; i++) {
 		if (at->vote[i].ballot <= o->ballot)
@@ -394,9 +394,9 @@ static void begin(struct sim *sim)
 	sim->overload = o;
 	o->members = recover_members(sim);
 	o->leader = __builtin_ctz(o->members);
-	/* A wide window takes eight times as long to simulate, so most runs keep the narrow one. */
+	/* Undo what wide.c has made the nodes believe. */
 	for_each_node(i, o->members)
-		inside_set_pipeline(sim->node[i], PAXOS_WINDOW, !sim->config.wide);
+		inside_set_pipeline(sim->node[i], PAXOS_WINDOW, false);
 	trim(sim);
 	recover_run(sim, sim->now_us + recover_election_us(sim), NULL);
 	o->slot = sim->model.top;

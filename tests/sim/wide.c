@@ -64,6 +64,9 @@ void wide_before_run(struct node *node)
 {
 	struct sim *sim = node->sim;
 
+	/* An overload takes eight times as long to simulate with a wide window. */
+	if (sim->overload && !sim->config.wide)
+		inside_set_pipeline(node, PAXOS_WINDOW, true);
 	if (!sim->widening || !sim->faults)
 		return;
 	inside_set_pipeline(node, PAXOS_WIDE_WINDOW, false);

@@ -51,17 +51,12 @@ void inside_come_round(struct node *node)
 	((struct paxos_replica *)node->replica)->next_index = 0;
 }
 
-/* As if the node had measured that its path needs @slots.  If @lasting, it measures no more. */
+/* As if the node had measured that its path needs @slots.  @lasting: it stops measuring. */
 void inside_set_pipeline(struct node *node, u32 slots, bool lasting)
 {
 	node->replica->pipeline.slots = slots;
 	if (lasting)
 		node->replica->pipeline.goal = ~0u;
-}
-
-u32 inside_pipeline(const struct node *node)
-{
-	return paxos_pipeline_slots(node->replica);
 }
 
 /* The slots that the node has proposed in as the leader, and not delivered. */
