@@ -91,16 +91,17 @@ static inline bool paxos_id_equal(const struct paxos_proposal_id *a,
 }
 
 /*
- * Rule 3: true if @a and @b are the same entry.  A lost value has no data (rule 9), so only its
- * length is compared.
+ * Rule 3: true if @a and @b are the same entry.  A lost value has no data (rule 9), so its length
+ * and checksum are compared.  A client may have submitted two values with one id.
  */
 static inline bool paxos_entry_equal(const struct paxos_entry *a, const struct paxos_entry *b)
 {
 	return a->type == b->type && paxos_id_equal(&a->id, &b->id) &&
 	       a->id.origin == b->id.origin && a->ordered == b->ordered &&
 	       a->condition == b->condition && a->value.length == b->value.length &&
-	       (!a->value.data || !b->value.data ||
-		!memcmp(a->value.data, b->value.data, a->value.length));
+	       (a->value.data && b->value.data ?
+		!memcmp(a->value.data, b->value.data, a->value.length) :
+		paxos_value_checksum(&a->value) == paxos_value_checksum(&b->value));
 }
 
 /* Copy @from to @to.  Takes a reference to the new value's buffer and drops the old one. */

@@ -182,6 +182,33 @@ static void a_lost_value_keeps_its_checksum(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, append(lab, C, "value", numbered(CLIENT, 1)), slot);
 }
 
+/* C accepts two values with one id in the same slot, and loses the one that is chosen. */
+static void a_lost_value_is_not_replaced_by_its_rival(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	struct paxos_replica *r = lab->node[C].replica;
+	u64 slot = r->commit + 1;
+	struct paxos_item x = item_of(slot, r->leader_ballot, "x");
+	struct paxos_item y = item_of(slot, ballot_of(9, B), "y");
+	struct paxos_message accept = { .type = PAXOS_ACCEPT, .ballot = x.ballot };
+
+	x.entry.id = (struct paxos_proposal_id) {
+		.client = true, .incarnation = CLIENT, .sequence = 1, .origin = 1,
+	};
+	y.entry.id = x.entry.id;
+	lab_say(lab, A, C, &accept, &x, 1);
+	lab_write(lab, C);
+	accept.ballot = y.ballot;
+	accept.commit = slot;
+	lab_say(lab, B, C, &accept, &y, 1);
+	lab_tick(lab, C, 600);
+	lab_write(lab, C);
+	lab_power_cut(lab, C);
+	KUNIT_ASSERT_TRUE(test, lab_rot(lab, C, slot));
+	lab_restart(lab, C);
+	KUNIT_EXPECT_STREQ(test, log_text(lab, C, slot), "?");
+}
+
 /* ---- rule 15 ---- */
 
 static void race(struct lab *lab, u64 client)
@@ -358,6 +385,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_stream_with_a_gap_has_no_checksum),
 	KUNIT_CASE(values_of_an_older_format_are_not_compared),
 	KUNIT_CASE(a_lost_value_keeps_its_checksum),
+	KUNIT_CASE(a_lost_value_is_not_replaced_by_its_rival),
 	KUNIT_CASE(one_rival_wins),
 	KUNIT_CASE(one_rival_with_a_client_id_wins),
 	KUNIT_CASE(a_known_client_loses_too),
