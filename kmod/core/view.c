@@ -22,7 +22,7 @@ static bool peer_up(const struct paxos_replica *r, unsigned int i)
 /* Does member @i report that it lost durable state, or a membership or history that is wrong? */
 static bool peer_lost_state(const struct paxos_replica *r, unsigned int i)
 {
-	return r->peer[i].forgotten ||
+	return r->peer[i].forgotten || r->peer[i].history.diverged ||
 	       (r->crosscheck.dissenters & paxos_bit(i) && !r->crosscheck.outvoted);
 }
 

@@ -226,8 +226,11 @@ static port_rare void apply_format(struct paxos_table *t, const struct paxos_pro
 
 	if (t->log_format < 2 && id->sequence >= 2)
 		paxos_clients_clear_filter(t);
-	if (is_checked(t) && id->nonce == 1 && !t->widened)
+	if (is_checked(t) && id->nonce == 1 && !t->widened) {
 		t->widened = t->slot;
+		/* Nodes that disagree about this slot would count different voters. */
+		t->history = paxos_mix(t->history ^ t->slot);
+	}
 	if (!is_checked(t) && id->sequence >= PAXOS_LOG_FORMAT_CHECKED) {
 		/* In slot 1, the field is part of the seed. */
 		t->last_value = port_min(id->incarnation, t->slot - 1);

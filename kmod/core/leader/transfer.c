@@ -16,7 +16,6 @@
 static u8 check_target(const struct paxos_replica *r, u16 node)
 {
 	int at = paxos_replica_member(r, node);
-	const struct paxos_peer *peer;
 
 	if (paxos_is_basic(r))
 		return PAXOS_WHY_MODE;
@@ -26,8 +25,8 @@ static u8 check_target(const struct paxos_replica *r, u16 node)
 		return PAXOS_WHY_NOT_VOTER;
 	if (paxos_never_leads(r, at))
 		return PAXOS_WHY_NEVER_LEADS;
-	peer = &r->peer[at];
-	if (at != r->self && (peer->forgotten || r->crosscheck.dissenters & paxos_bit(at) ||
+	if (at != r->self && (paxos_is_unreliable(r, at) ||
+			      r->crosscheck.dissenters & paxos_bit(at) ||
 			      paxos_health_lag(r, at)))
 		return PAXOS_WHY_BEHIND;
 	return PAXOS_WHY_NONE;

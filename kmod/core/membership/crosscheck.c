@@ -157,9 +157,10 @@ static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_con
 	for (i = 0; i < r->members; i++) {
 		if (i == r->self || r->peer[i].forgotten)
 			continue;
-		if (r->history.differing & paxos_bit(i))
+		if (r->history.disputing & paxos_bit(i))
 			disputed = 0;
-		else if (!paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &disputed))
+		else if (r->history.differing & paxos_bit(i) ||
+			 !paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &disputed))
 			continue;
 		/* A joiner ignores a peer that may belong to a second bootstrap or another log. */
 		if (r->settings.join && !r->confirmed &&
@@ -173,18 +174,21 @@ static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_con
 
 /*
  * The voters that support this node, including itself.  A supporter has a session, and has
- * reached the disputed slots without dissenting.  A peer that sends no digest counts too.
+ * reached the disputed slots without dissenting.  A peer that sends no digest counts too.  After a
+ * difference in the history is found, the peers get an election timeout to report its slot.
  */
 static u32 find_supporters(const struct paxos_replica *r)
 {
+	bool recent = r->now_us - r->history.disputed_us < paxos_election_us(r);
 	u32 supporters = paxos_bit(r->self);
 	const struct paxos_peer *peer;
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++) {
 		peer = &r->peer[i];
-		if (peer->session && !peer->forgotten &&
-		    !(r->crosscheck.dissenters & paxos_bit(i)) && peer->commit >= r->history.slot &&
+		if (peer->session && !paxos_is_unreliable(r, i) &&
+		    !(r->crosscheck.dissenters & paxos_bit(i)) &&
+		    (recent || peer->commit >= r->history.slot) &&
 		    (!peer->config_digest.known ||
 		     peer->config_digest.through >= r->crosscheck.slot))
 			supporters |= paxos_bit(i);

@@ -69,7 +69,7 @@ static void compare_at(struct paxos_replica *r, struct paxos_peer *peer, u64 slo
 	u64 *found = &peer->history.found;
 	u32 own = checksum_at(r, slot);
 
-	if (!own || !checksum)
+	if (!own)
 		return;
 	if (own != checksum && (!*found || slot < *found)) {
 		*found = slot;
@@ -79,10 +79,12 @@ static void compare_at(struct paxos_replica *r, struct paxos_peer *peer, u64 slo
 	}
 }
 
+/* A peer without a checksum for its own last slot has an older format there, which differs too. */
 static void compare(struct paxos_replica *r, struct paxos_peer *peer,
 		    const struct paxos_history_sample *sample)
 {
-	compare_at(r, peer, last_milestone(sample->slot), sample->milestone);
+	if (sample->milestone)
+		compare_at(r, peer, last_milestone(sample->slot), sample->milestone);
 	compare_at(r, peer, sample->slot, sample->checksum);
 }
 
@@ -105,7 +107,16 @@ void paxos_history_on_hello(struct paxos_replica *r, u8 from,
 	if (compare_awaited(r, peer) && sample->slot > r->table.slot)
 		peer->history.awaited = *sample;
 	compare(r, peer, sample);
-	peer->history.reported = reported;
+	peer->history.reported = reported & ~PAXOS_HISTORY_DIVERGED;
+	peer->history.diverged = reported & PAXOS_HISTORY_DIVERGED;
+}
+
+/* The slot of the difference that a HELLO reports to member @to, which may be -1; 0: none. */
+u64 paxos_history_report(const struct paxos_replica *r, int to)
+{
+	if (r->history.diverged)
+		return r->history.diverged | PAXOS_HISTORY_DIVERGED;
+	return to >= 0 ? r->peer[to].history.found : 0;
 }
 
 /* The replay has ended, so every HELLO that this node accepts is later than its last slot. */
@@ -123,6 +134,12 @@ static bool works_far_behind(const struct paxos_replica *r, const struct paxos_p
 	       (peer->leader_ballot || paxos_is_basic(r));
 }
 
+/* A change that is not complete has left the last slot to the older voters. */
+static bool is_majority(const struct paxos_replica *r, u32 members)
+{
+	return paxos_quorum_has(&r->newest, members) && paxos_quorum_has(&r->older, members);
+}
+
 /*
  * Peers that were rolled back by thousands of slots have no checksum that this node still knows,
  * and would append its slots to theirs.  But a majority has accepted its last slot, so a majority
@@ -135,13 +152,13 @@ static u32 find_rolled_back(struct paxos_replica *r)
 	unsigned int i;
 
 	if (r->table.log_format < PAXOS_LOG_FORMAT_CHECKED ||
-	    paxos_newest_governs(r) > r->history.started)
+	    r->table.newest.slot > r->history.started)
 		return 0;
 	for (i = 0; i < r->members; i++) {
 		behind |= works_far_behind(r, &r->peer[i]) ? paxos_bit(i) : 0;
 		unheard |= i != r->self && !r->peer[i].config_digest.known ? paxos_bit(i) : 0;
 	}
-	for (i = 0; paxos_quorum_has(&r->newest, behind) && i < r->members; i++) {
+	for (i = 0; is_majority(r, behind) && i < r->members; i++) {
 		peer = &r->peer[i];
 		if (behind & paxos_bit(i) && !peer->history.found) {
 			peer->history.found = peer->config_digest.through ?: 1;
@@ -149,19 +166,21 @@ static u32 find_rolled_back(struct paxos_replica *r)
 		}
 	}
 	return r->now_us - r->history.started_us < paxos_election_us(r) &&
-	       paxos_quorum_has(&r->newest, behind | unheard) ? behind : 0;
+	       is_majority(r, behind | unheard) ? behind : 0;
 }
 
 /* Recompute @r->history.differing.  The log positions of those peers mean nothing here. */
 void paxos_history_update(struct paxos_replica *r)
 {
 	struct paxos_history *history = &r->history;
+	u32 disputing = history->disputing;
 	struct paxos_peer *peer;
 	unsigned int i;
 	u64 slot;
 
 	history->ignored = history->diverged ? ~0u : find_rolled_back(r);
 	history->differing = 0;
+	history->disputing = 0;
 	history->slot = history->diverged;
 	for (i = 0; i < r->members; i++) {
 		peer = &r->peer[i];
@@ -170,10 +189,15 @@ void paxos_history_update(struct paxos_replica *r)
 		if (slot == ~0ull)
 			continue;
 		history->differing |= paxos_bit(i);
-		history->slot = port_max(history->slot, slot);
 		peer->commit = 0;
 		peer->trim = 0;
+		if (peer->history.diverged || peer->forgotten)
+			continue;
+		history->disputing |= paxos_bit(i);
+		history->slot = port_max(history->slot, slot);
 	}
+	if (history->disputing & ~disputing)
+		history->disputed_us = r->now_us;
 	history->ignored |= history->differing;
 }
 
@@ -184,6 +208,7 @@ void paxos_history_record(struct paxos_replica *r, struct paxos_effects *fx)
 
 	if (!r->history.diverged)
 		return;
+	r->journal.log_format = port_max(r->journal.log_format, PAXOS_LOG_FORMAT_CHECKED);
 	paxos_batch_add(fx->batch, PAXOS_RECORD_DIVERGED, r->history.diverged, 0, &none);
 	fx->batch->urgent = true;
 }
@@ -195,9 +220,10 @@ void paxos_history_record(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_history_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (r->history.diverged ||
-	    !paxos_quorum_has(&r->newest, r->history.differing & r->crosscheck.dissenters))
+	    !paxos_quorum_has(&r->newest, r->history.disputing & r->crosscheck.dissenters))
 		return;
-	r->history.diverged = r->history.slot;
+	/* A peer may name a later slot, but a salvage must be able to pass this one. */
+	r->history.diverged = port_min(r->history.slot, r->table.slot) ?: 1;
 	paxos_history_record(r, fx);
 }
 

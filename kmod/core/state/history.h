@@ -18,17 +18,23 @@ struct paxos_history_sample {
 	u32 milestone;			/* through the last milestone up to @slot */
 };
 
+/* A flag in the slot of a reported difference: the sender has diverged, and is stopped for good. */
+#define PAXOS_HISTORY_DIVERGED	0x8000000000000000ull
+
 struct paxos_peer_history {
 	struct paxos_history_sample awaited;	/* for a slot that this node has not delivered */
 	u64 found;			/* the lowest slot where this node found a difference */
 	u64 reported;			/* the same from the peer's last HELLO; 0: none */
+	bool diverged;			/* it has accepted that a majority differs from it */
 };
 
 struct paxos_history {
 	u32 differing;			/* mask of the peers that have another history */
 	u32 ignored;			/* those, and others that must not learn from this node */
-	u64 slot;			/* each of them differs at this slot or before it */
-	u64 diverged;			/* @slot when they were a majority; 0: they never were */
+	u32 disputing;			/* those of @differing that may still be right */
+	u64 slot;			/* each of those differs at this slot or before it */
+	u64 disputed_us;		/* when the last of them was found */
+	u64 diverged;			/* a majority differs by this slot; 0: none ever did */
 	u64 started, started_us;	/* the last slot after the replay, and that time */
 	u32 recent[PAXOS_HISTORY_RECENT];		/* by slot */
 	u32 milestone[PAXOS_HISTORY_MILESTONES];	/* by slot / PAXOS_HISTORY_STEP */
@@ -38,6 +44,7 @@ void paxos_history_note(struct paxos_replica *r);
 void paxos_history_start(struct paxos_replica *r);
 void paxos_history_jump(struct paxos_replica *r);
 struct paxos_history_sample paxos_history_own(const struct paxos_replica *r);
+u64 paxos_history_report(const struct paxos_replica *r, int to);
 void paxos_history_on_hello(struct paxos_replica *r, u8 from,
 			    const struct paxos_history_sample *sample, u64 reported);
 void paxos_history_update(struct paxos_replica *r);

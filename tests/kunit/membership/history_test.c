@@ -126,6 +126,98 @@ static void two_nodes_wait_for_the_third(struct kunit *test)
 	expect_stopped(lab, C);
 }
 
+static struct lab *start_five(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 5, 31);
+
+	lab_skip_in_guest(test);
+	lab_live(lab, 500);
+	lab_elect(lab, A);
+	lab_live(lab, 1000);
+	return lab;
+}
+
+/* The followers know each other's commit index only from HELLOs. */
+static void a_difference_in_the_newest_slot_stops_no_other_node(struct kunit *test)
+{
+	struct lab *lab = start_five(test);
+	u8 node;
+
+	learn_alone(lab, E, "c", 1);
+	lab_power_cut(lab, E);
+	lab_propose(lab, A, "a", 1);
+	lab_settle(lab);
+	lab_restart(lab, E);
+	lab_live(lab, 6000);
+	expect_stopped(lab, E);
+	for (node = A; node < E; node++)
+		KUNIT_EXPECT_EQ(test, lab->node[node].notice[PAXOS_NOTICE_OUTVOTED], 0);
+}
+
+static void a_node_that_has_diverged_stops_nobody(struct kunit *test)
+{
+	struct lab *lab = fork_c(test, 1, 1);
+
+	lab_live(lab, 3000);
+	lab_power_cut(lab, B);
+	lab_restart(lab, A);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->state, PAXOS_STATE_NO_QUORUM);
+}
+
+static void a_salvage_ends_a_verdict_that_names_a_later_slot(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	struct paxos_replica *r = replica(lab, C);
+
+	r->peer[A].history.reported = 300;
+	r->peer[B].history.reported = 300;
+	lab_tick(lab, C, 600);
+	lab_write(lab, C);
+	expect_stopped(lab, C);
+	lab->node[C].alone = r->delivered + 1;
+	lab_restart(lab, C);
+	KUNIT_EXPECT_TRUE(test, paxos_may_vote(r));
+}
+
+/* Only @node has a FORMAT entry in the next slot.  The others have a no-op there. */
+static void fork_at_format(struct lab *lab, u8 node, u64 nonce)
+{
+	struct paxos_item item = item_of(replica(lab, C)->commit + 1, ballot_of(1, A), "");
+	struct paxos_message learnt = { .type = PAXOS_LEARNT };
+
+	item.entry.type = PAXOS_ENTRY_FORMAT;
+	item.entry.id.sequence = PAXOS_LOG_FORMAT_CHECKED;
+	item.entry.id.nonce = nonce;
+	lab_power_cut(lab, A);
+	lab_say(lab, A, node, &learnt, &item, 1);
+	lab_write(lab, node);
+	learn_alone(lab, node == B ? C : B, "", 1);
+	lab_power_cut(lab, C);
+	lab_restart(lab, A);
+	lab_live(lab, 6000);
+	lab_restart(lab, C);
+	lab_live(lab, 6000);
+	expect_stopped(lab, C);
+	KUNIT_EXPECT_EQ(lab->test, paxos_replica_log_format(replica(lab, C)),
+			PAXOS_LOG_FORMAT_CHECKED);
+}
+
+static void the_widening_is_part_of_the_history(struct kunit *test)
+{
+	fork_at_format(lab_start_led(test), C, 1);
+}
+
+static void so_is_an_upgrade_that_the_majority_has_lost(struct kunit *test)
+{
+	fork_at_format(lab_start_format(test, PAXOS_LOG_FORMAT_CHECKED - 1), C, 0);
+}
+
+static void and_one_that_only_the_majority_has(struct kunit *test)
+{
+	fork_at_format(lab_start_format(test, PAXOS_LOG_FORMAT_CHECKED - 1), B, 0);
+}
+
 /* ---- which slots are compared ---- */
 
 /* Advance the table of @r through @slot, with a checksum that depends on the slot and @salt. */
@@ -236,6 +328,12 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_verdict_survives_restarts_and_trims),
 	KUNIT_CASE(a_salvage_ends_the_verdict),
 	KUNIT_CASE(two_nodes_wait_for_the_third),
+	KUNIT_CASE(a_difference_in_the_newest_slot_stops_no_other_node),
+	KUNIT_CASE(a_node_that_has_diverged_stops_nobody),
+	KUNIT_CASE(a_salvage_ends_a_verdict_that_names_a_later_slot),
+	KUNIT_CASE(the_widening_is_part_of_the_history),
+	KUNIT_CASE(so_is_an_upgrade_that_the_majority_has_lost),
+	KUNIT_CASE(and_one_that_only_the_majority_has),
 	KUNIT_CASE(distant_nodes_compare_a_milestone),
 	KUNIT_CASE(forgotten_checksums_prove_nothing),
 	KUNIT_CASE(a_node_that_always_lags_compares_an_earlier_sample),
