@@ -11,8 +11,9 @@
  * Each member gets an equal part of PAXOS_SHARED.  It adds its own entries among the last one to
  * two windows of the log, so that a node which is the only busy one can fill the window in a group
  * of any size.  The sum of the shares is thus at most PAXOS_SHARED and two windows.  It can be more
- * for a moment, because a share that shrinks takes no value back.  These are narrow windows.  A
- * node on a long path also gets the further slots of its pipeline.
+ * for a moment, because a share that shrinks takes no value back.  On a long path, a node's part of
+ * those windows is scaled to its pipeline.  That holds for followers as for the leader, because the
+ * turns are fair only among the nodes whose share lets them queue values.
  *
  * Agreement does not depend on any of this.  This file owns @r->share.
  */
@@ -38,6 +39,17 @@ u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *ch
 	return bytes;
 }
 
+static u32 share_of(const struct paxos_replica *r)
+{
+	return (r->share.own + r->share.own_before) * paxos_pipeline_slots(r) / PAXOS_PIPELINE_MIN +
+	       PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
+}
+
+u32 paxos_replica_pipeline(const struct paxos_replica *r)
+{
+	return port_max(port_min(share_of(r), paxos_pipeline_slots(r)), PAXOS_PIPELINE_MIN);
+}
+
 /*
  * Has this node used up its share, so that it takes no further value?  A share of one window allows
  * the bytes of one pipeline (pipeline.c).  Two are enough to keep the pipeline full.
@@ -46,13 +58,10 @@ bool paxos_replica_share_used(struct paxos_replica *r)
 {
 	const struct paxos_pending *p = &r->pending;
 	u32 waiting = p->waiting_tail - p->waiting_head;
-	u32 share = r->share.own + r->share.own_before +
-		    PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
+	u32 share = share_of(r);
 	u64 bytes = p->waiting_bytes + p->unanswered_bytes;
 
-	if (waiting == PAXOS_WAITING_MAX ||
-	    (waiting + p->unanswered >= share &&
-	     waiting + p->unanswered >= share + paxos_replica_pipeline(r) - PAXOS_WINDOW))
+	if (waiting == PAXOS_WAITING_MAX || waiting + p->unanswered >= share)
 		return true;
 	share = port_min(share, 2 * PAXOS_WINDOW);
 	return !paxos_pipeline_has_room(r, bytes * PAXOS_WINDOW / share);

@@ -66,7 +66,7 @@ static void saturate(struct lab *lab, u8 node, u32 rtt_ms, u32 round_ms, u32 rou
 		if (i != r->self)
 			r->paths.path[i]->control.rtt.min_us = rtt_ms * 1000;
 	while (rounds--) {
-		submit(lab, node, paxos_replica_pipeline(r), 0);
+		submit(lab, node, paxos_pipeline_slots(r), 0);
 		lab->now_us += round_ms * 1000;
 		lab_settle(lab);
 	}
@@ -107,9 +107,44 @@ static void a_slow_disk_keeps_the_log_narrow(struct kunit *test)
 {
 	struct lab *lab = start(test);
 
-	replica(lab, A)->latency.write_us = 10000;
-	saturate(lab, A, 1, 11, 4);
+	replica(lab, A)->latency.write_us = 12000;
+	saturate(lab, A, 4, 12, 4);
 	KUNIT_EXPECT_FALSE(test, lab_view(lab, A)->wide);
+}
+
+static void a_write_as_long_as_the_round_trip_counts(struct kunit *test)
+{
+	struct lab *lab = start(test);
+
+	replica(lab, A)->latency.write_us = 8000;
+	saturate(lab, A, 4, 12, 1);
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, A)->wide);
+}
+
+static void a_distant_follower_with_few_values_keeps_the_log_narrow(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	struct paxos_replica *r = replica(lab, C);
+	u32 round;
+
+	r->paths.path[A]->control.rtt.min_us = 10000;
+	lab->cut[C] = paxos_bit(A);
+	lab_propose(lab, C, "c", 1);
+	for (round = 0; round < 3; round++)
+		saturate(lab, A, 0, 2, 1);
+	KUNIT_EXPECT_LE(test, 2 * PAXOS_WINDOW, r->pipeline.slots);
+	KUNIT_EXPECT_FALSE(test, paxos_pipeline_wants_wide(r));
+}
+
+static void the_leader_gets_only_its_part_of_a_wide_pipeline(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	struct paxos_replica *r = replica(lab, A);
+
+	widen(lab);
+	r->pipeline.slots = PAXOS_WIDE_WINDOW;
+	r->share = (struct paxos_share) { .own_before = PAXOS_WINDOW / 8 };
+	KUNIT_EXPECT_EQ(test, paxos_replica_pipeline(r), PAXOS_WIDE_WINDOW / 8 + PAXOS_SHARED / 3);
 }
 
 static void an_older_format_stays_narrow(struct kunit *test)
@@ -125,6 +160,7 @@ static void an_older_format_stays_narrow(struct kunit *test)
 static void fill_pipeline(struct lab *lab, u32 slots)
 {
 	replica(lab, A)->pipeline = (struct paxos_pipeline) { .slots = slots, .goal = ~0u };
+	lab_widen_share(lab, A);
 	submit(lab, A, slots + 10, 0);
 }
 
@@ -255,6 +291,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_distant_follower_has_the_log_widened),
 	KUNIT_CASE(a_busy_cpu_keeps_the_log_narrow),
 	KUNIT_CASE(a_slow_disk_keeps_the_log_narrow),
+	KUNIT_CASE(a_write_as_long_as_the_round_trip_counts),
+	KUNIT_CASE(a_distant_follower_with_few_values_keeps_the_log_narrow),
+	KUNIT_CASE(the_leader_gets_only_its_part_of_a_wide_pipeline),
 	KUNIT_CASE(an_older_format_stays_narrow),
 	KUNIT_CASE(the_pipeline_limits_a_wide_log),
 	KUNIT_CASE(wide_flights_need_journal_space),
