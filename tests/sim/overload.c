@@ -179,7 +179,7 @@ static void count_slot(struct sim *sim, const struct slot_model *at)
 	u32 i;
 
 	o->progress += port_max(at->entry.value.length,
-				WINDOW / paxos_replica_pipeline(sim->node[o->leader]->replica));
+				WINDOW / paxos_pipeline_slots(sim->node[o->leader]->replica));
 	o->progress_us = sim->now_us;
 	for (i = 0; i < at->votes; i++) {
 		if (at->vote[i].ballot <= o->ballot)
