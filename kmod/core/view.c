@@ -114,6 +114,9 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 	if (v->up)
 		v->reason_code = i == r->self ? paxos_health_impairment(r) :
 						peer->summary.impairment;
+	/* The difference remains while that member is down. */
+	if (r->history.differing & paxos_bit(i))
+		v->reason_code = PAXOS_REASON_HISTORY_DIFFERS;
 	paxos_paths_view(&r->paths, i, v);
 	memcpy(v->disk, r->member[i].disk, sizeof(v->disk));
 }
