@@ -438,6 +438,10 @@ static void queue_results(struct paxos_requester *requester, struct list_head *r
 	u32 cost = 0;
 
 	list_for_each_entry_safe(nlreq, next, requests, request.list) {
+		/* Many sockets that each keep a wide window in flight would exhaust the budget. */
+		if (nlreq->request.window > PAXOS_INFLIGHT_MAX &&
+		    paxos_budget_backlog(&nlreq->group->budgets, nlreq->request.origin))
+			nlreq->request.window = 0;
 		/* After a release, nlreq->last may have been freed. */
 		if (nlreq->last && !requester->released) {
 			hold_result(requester, nlreq);
