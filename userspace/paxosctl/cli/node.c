@@ -157,10 +157,15 @@ bool peers_unknown(const struct ipc_status *status)
 	return status->peers && status->reason_code == PAXOS_REASON_DISK_HUNG;
 }
 
+bool peer_differs(const struct ipc_peer *peer)
+{
+	return peer->member && peer->reason_code == PAXOS_REASON_HISTORY_DIFFERS;
+}
+
 bool group_degraded(const struct ipc_status *status)
 {
 	for (unsigned int i = 0; i < status->peers; i++)
-		if (failed_address(&status->peer[i]) ||
+		if (failed_address(&status->peer[i]) || peer_differs(&status->peer[i]) ||
 		    mismatched_setting(status, &status->peer[i]))
 			return true;
 	return lacks_tolerance(status) || has_bad_link(status) ||
@@ -174,13 +179,22 @@ static bool has_other_list(const struct ipc_status *status, const struct ipc_pee
 	       status->reason_code == PAXOS_REASON_BOOTSTRAP_MISMATCH;
 }
 
+const char *peer_listed_health(const struct ipc_peer *peer)
+{
+	if (peer_differs(peer) && (peer_is_up(peer) || peer->health == PAXOS_HEALTH_FORGOTTEN))
+		return "differs";
+	return text_health(peer->health);
+}
+
 const char *peer_health(const struct ipc_status *status, const struct ipc_peer *peer)
 {
-	return has_other_list(status, peer) ? "mismatch" : text_health(peer->health);
+	return has_other_list(status, peer) ? "mismatch" : peer_listed_health(peer);
 }
 
 const char *peer_obstacle(const struct ipc_peer *peer)
 {
+	if (peer_differs(peer))
+		return name_of_reason(peer->reason_code);
 	if (!peer->voter || peer->can_vote)
 		return NULL;
 	if (peer->reason_code && peer->health != PAXOS_HEALTH_UNREACHABLE)
@@ -250,7 +264,7 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 			continue;
 		used += snprintf(text + used, GROUP_HEALTH_MAX - used, "; node %u: %s", peer->node,
 				 has_other_list(status, peer) ? "another voter list" : obstacle);
-		if (peer->health == PAXOS_HEALTH_CATCH_UP)
+		if (peer->health == PAXOS_HEALTH_CATCH_UP && !peer_differs(peer))
 			used += append_lag(text, used, peer_lag(peer, status->chosen));
 	}
 	for (unsigned int i = 0; i < status->peers && used < GROUP_HEALTH_MAX; i++) {

@@ -19,6 +19,10 @@ void drop_former_members(struct ipc_status *status);
 /* A joining node has reached the group, and peers do not talk to it until it is added. */
 bool peer_awaits_admission(const struct ipc_status *status, const struct ipc_peer *peer);
 const char *peer_role(const struct ipc_status *status, const struct ipc_peer *peer);
+/* Is @peer a member whose log has other values than this node's, or than the other voters'? */
+bool peer_differs(const struct ipc_peer *peer);
+/* The HEALTH column of member list and peer list. */
+const char *peer_listed_health(const struct ipc_peer *peer);
 /* The HEALTH column of status and top. */
 const char *peer_health(const struct ipc_status *status, const struct ipc_peer *peer);
 /* Slots that @peer is behind @chosen. */
@@ -45,7 +49,7 @@ bool peers_unknown(const struct ipc_status *status);
  * address has failed, or the settings differ.
  */
 bool group_degraded(const struct ipc_status *status);
-/* Why voter @peer cannot vote: a reason code or its health.  NULL if it can, or is a learner. */
+/* Why @peer cannot vote: a reason code or its health.  NULL for a learner, unless it differs. */
 const char *peer_obstacle(const struct ipc_peer *peer);
 /* "2 of 3 voters can vote, failure tolerance 0; node 3: unreachable" */
 #define GROUP_HEALTH_MAX 320

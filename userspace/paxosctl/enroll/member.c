@@ -447,7 +447,7 @@ static void print_members(const struct ipc_peer *list, unsigned int count,
 		table_cell(table, COLOR_NONE, "%s", address_print(&list[i].address, text));
 		table_cell(table, COLOR_NONE, "%s", list[i].voter ? "yes" : "no");
 		table_cell(table, health_color(list[i].health), "%s",
-			   text_health(list[i].health));
+			   peer_listed_health(&list[i]));
 		table_cell(table, COLOR_NONE, "%" PRIu64, list[i].chosen);
 		table_cell(table, COLOR_NONE, "%s",
 			   list[i].confirmed ? text_uuid(list[i].disk, disk) : "-");

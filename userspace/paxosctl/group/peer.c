@@ -218,7 +218,7 @@ static void print_peers(const struct ipc_peer *list, unsigned int count)
 		table_cell(table, COLOR_NONE, "%s", address_print(&list[i].address, text));
 		table_cell(table, COLOR_NONE, "%s", list[i].voter ? "yes" : "no");
 		table_cell(table, health_color(list[i].health), "%s",
-			   text_health(list[i].health));
+			   peer_listed_health(&list[i]));
 		peer_heard_cell(table, &list[i]);
 		peer_rtt_cell(table, &list[i]);
 		table_cell(table, COLOR_NONE, "%" PRIu64, list[i].chosen);
