@@ -145,8 +145,13 @@ build/application-mutant: build/application-mutant.c tests/test_application.o te
 	build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/health -w
 
+log_mutant_flags := -Ipaxosctl/log -Ipaxosctl/cli -Ipaxosctl/health -w
+
+build/log-mutant-pipeline: build/log-mutant.c tests/test_pipeline.o build/tool.a $(library)
+	$(link_test) $(CPPFLAGS) $(log_mutant_flags)
+
 build/log-mutant-%: build/log-mutant.c tests/test_%.o tests/fake_ipc.o build/tool.a $(library)
-	$(link_test) $(CPPFLAGS) -Ipaxosctl/log -w
+	$(link_test) $(CPPFLAGS) $(log_mutant_flags)
 
 check check-units: selected += $(tests)
 check check-files: selected += tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)

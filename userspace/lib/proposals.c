@@ -165,6 +165,7 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 	const struct nlattr *attr;
 
 	result->message[0] = '\0';
+	result->checksum = 0;
 	result->window = 0;
 	if (decode_success(nest, result))
 		return;
@@ -173,7 +174,6 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 	result->slot = 0;
 	result->ballot = 0;
 	result->newest = 0;
-	result->checksum = 0;
 	while ((attr = ipc_next(&at, end))) {
 		switch (attr->nla_type & NLA_TYPE_MASK) {
 		case PAXOS_RESULT_A_COOKIE:

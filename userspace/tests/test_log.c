@@ -35,6 +35,9 @@ static struct scene {
 	unsigned int down_s;	/* the module is unloaded from half a second until this time */
 	int result[128];	/* by letter: an errno, NO_REPLY, or a negative errno of send */
 	int error;		/* of a queued command or, if negative, of each dump of slots */
+	bool unchecked;		/* the client began before log format 6 */
+	uint8_t late_format;	/* if not 0, the log's format once the last slot is delivered */
+	const char *rival;	/* another run adds these values after this one's first */
 	bool silent;		/* a queued command gets no result */
 	unsigned int change_ms;	/* if not 0, the node has @next_state from this time on */
 	uint8_t next_state;
@@ -125,6 +128,8 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 {
 	*status = node;
 	status->delivered = delivered();
+	if (scene.late_format && delivered() == strlen(scene.log))
+		status->log_format = scene.late_format;
 	status->state_ms += elapsed_us / 1000;
 	if (scene.change_ms && elapsed_us >= scene.change_ms * 1000)
 		status->state = scene.next_state;
@@ -134,7 +139,7 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
 	      const struct ipc_reader *reader)
 {
-	int error = is_down() ? -ENOENT :
+	int error = is_down() ? -ENOENT : from && from < node.first ? -ESTALE :
 		    reader->head(reader->context, &(struct ipc_log) { node.first, 0, 1 });
 
 	for (uint64_t slot = from ?: node.first; !error && slot <= delivered(); slot++) {
@@ -157,6 +162,38 @@ int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
 	return error;
 }
 
+/* The stream checksum of the first @count slots, as paxos(4) defines it. */
+static uint64_t stream_checksum(uint64_t count)
+{
+	uint64_t sum = 1;
+
+	for (uint64_t i = 0; i < count; i++) {
+		uint32_t crc = ~0u ^ scene.log[i];
+
+		for (int bit = 0; bit < 8; bit++)
+			crc = crc >> 1 ^ (crc & 1 ? 0x82f63b78 : 0);
+		sum = (sum ^ ~crc) + 0x9e3779b97f4a7c15;
+		sum = (sum ^ sum >> 30) * 0xbf58476d1ce4e5b9;
+		sum = (sum ^ sum >> 27) * 0x94d049bb133111eb;
+		sum ^= sum >> 31;
+	}
+	return sum;
+}
+
+/* What log format 6 adds to the @reply for a client's retry. */
+static void compare_retry(const struct ipc_proposal *proposal, struct ipc_result *reply)
+{
+	bool old = reply->error;
+
+	if ((!old || proposal->sequence == 1) &&
+	    scene.log[proposal->sequence - 1] != *(const char *)proposal->value) {
+		reply->error = EEXIST;
+		reply->slot *= !old;
+	} else if (old) {
+		reply->checksum = stream_checksum(reply->newest - PAXOS_CLIENT_WINDOW);
+	}
+}
+
 /* A client is taken to have proposed the whole log, so its sequence numbers are the slots. */
 void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 {
@@ -173,8 +210,14 @@ void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 		reply.slot = sequence;
 		if (sequence + PAXOS_CLIENT_WINDOW <= newest)
 			reply.error = proposal->ordered ? EALREADY : ESTALE;
+		if (node.log_format >= 6 && !scene.unchecked)
+			compare_retry(proposal, &reply);
+	} else if (!reply.error && proposal->conditional && proposal->after != newest) {
+		reply.error = EBADSLT;
+		reply.slot = newest;
 	} else if (!reply.error) {
 		scene.log[newest] = letter;
+		strcat(scene.log, newest ? "" : scene.rival ?: "");
 		reply.slot = newest + 1;
 		reply.ballot = 1 << 16 | 2;
 	}
@@ -263,8 +306,8 @@ static void reset_node(uint8_t log_format)
 	node = (struct ipc_status) {
 		.group = "kv", .state = PAXOS_STATE_OK, .leader = 2, .first = 1, .version = 1,
 		.cluster = { 7 }, .lineage = { .known = true, .id = { 1 } },
-		.log_format = log_format, .log_format_max = 5, .peers = 2,
-		.peer = { { .member = true, .log_format_max = 5 }, { .log_format_max = 4 } },
+		.log_format = log_format, .log_format_max = 6, .peers = 2,
+		.peer = { { .member = true, .log_format_max = 6 }, { .log_format_max = 4 } },
 	};
 }
 
@@ -319,6 +362,78 @@ static void test_resumed_streams(void)
 	CASE("it takes other values singly too, and none after a failure", LINES, 3,
 	     "2\n*line 2 is*first 1 lines are chosen, and up to 1 more may follow them in order\n",
 	     .log = "x", .input = "a\nb\nc\n", .result['b'] = ETIMEDOUT, .calls = "barrier a b ");
+}
+
+static void test_checked_streams(void)
+{
+	reset_node(6);
+	CASE("checksums confirm the same input", CLIENT, 0, SKIPPED("12 lines") "\n13\n",
+	     .log = "abcdefghijkl", .input = A_TO_J "k\nl\nm\n", .calls = "barrier a1! e5! *");
+	CASE("even if they cover only the first line", CLIENT, 0, SKIPPED("9 lines") "\n10\n",
+	     .log = "abcdefghi", .input = A_TO_J);
+	CASE("a different first line is refused", CLIENT, 2, "*: line 1 differs from the value that*\n",
+	     .log = "xbcdefghij", .input = A_TO_J "k\n", .calls = "barrier a1! ");
+	CASE("so is an old one, before any new line is sent", CLIENT, 2,
+	     "*nothing was proposed: the input differs before line 4 *\n", .log = "axcdefghij",
+	     .input = "a\nb\n\nc\nd\ne\nf\ng\nh\ni\nj\nk\n", .calls = "barrier a1! c3! ");
+	CASE("and the last one", CLIENT, 2, "*: line 10 differs from slot 10, which*\n",
+	     .log = "abcdefghix", .input = A_TO_J "k\n", .calls = "* j10! ");
+	CASE("an equal rival may overtake a run", CLIENT, 0, "1\n3\n*\n*\n*\n*\n*\n*\n10\n*1 further*\n",
+	     .rival = "bcdefghij", .input = A_TO_J);
+	CASE("the old lines of another one are noticed", CLIENT, 3,
+	     "1\n*: the input differs before line 3 *another run*\n", .rival = "xcdefghij",
+	     .input = A_TO_J);
+	CASE("a run that ends before that comparison cannot tell", CLIENT, 3,
+	     "1\n*before its lines could be compared*\n", .rival = "xcdefghij", .input = "a\nb\n");
+	CASE("lines that await it are not in the prefix", CLIENT, -SIGINT,
+	     "1\n*at least the first 1 lines are chosen*\n", .rival = "xcdefghij", .input = A_TO_J,
+	     .result['c'] = NO_REPLY, .signal = SIGINT);
+	CASE("nor are those after a line that differs", CLIENT, 3,
+	     "1\n3\n*line 2 is the first*differs*first 1 lines are chosen, but do not repeat*\n",
+	     .rival = "x", .input = "a\nb\nc\n");
+	CASE("a single value that differs is refused", "propose kv b --client 7 --seq 1", 2,
+	     "paxosctl: the value differs*\n", .log = "c");
+	CASE("a client from before the upgrade is compared with the log", CLIENT, 2,
+	     "*: line 10 differs from slot 10,*\n", .log = "abcdefghix", .input = A_TO_J,
+	     .unchecked = true);
+	CASE("which needs no warning", CLIENT, 0, SKIPPED("10 lines") "\n", .log = "abcdefghij",
+	     .input = A_TO_J, .unchecked = true);
+	node.first = 11;
+	CASE("unless its slots are trimmed", CLIENT, 0, SKIPPED("10 lines") "; *not compared\n",
+	     .log = "abcdefghij", .input = A_TO_J, .unchecked = true);
+	CASE("checksums outlast a trim", CLIENT, 0, SKIPPED("2 lines") "\n", .log = "ab",
+	     .input = "a\nb\n");
+	node.log_format = 5;
+	CASE("an older format has none", CLIENT, 0, SKIPPED("2 lines") "; *not compared\n",
+	     .log = "ab", .input = "a\nb\n");
+}
+
+static void test_conditions(void)
+{
+	reset_node(6);
+	CASE("a winner gets its slot", "-b propose kv b --after 1", 0, "2\n", .log = "a",
+	     .calls = "b ");
+	CASE("a loser gets the last value's", "propose kv b --after 0", 7,
+	     "paxosctl: not appended: the last value is in slot 1\n", .log = "a");
+	CASE("--brief prints only that", "-b propose kv b --after 0", 7, "1\n", .log = "a");
+	CASE("JSON has it in a field", "-j propose kv b --after 5", 7,
+	     "{\"error\":{\"code\":7,*no value yet\"},\"outcome\":\"never\",\"last_slot\":0}\n{*\n");
+	CASE("an uncertain loss is no loss", "-b propose kv b --after 5 --client 7 --seq 2", 3,
+	     "paxosctl: outcome unknown: the log has not reached slot 5*\n", .result['b'] = ESTALE);
+	CASE("that text needs a condition", "propose kv b --client 7 --seq 2", 3, "*too old*\n",
+	     .result['b'] = ESTALE);
+	CASE("several values are refused", "propose kv a b --after 0", 1, "*a single value*\n");
+	node.log_format = 5;
+	CASE("a log that is not finalized says so", "propose kv b --after 1", 2,
+	     "*has format 5: *upgrade finalize kv\n", .log = "a", .calls = "barrier ");
+	CASE("but not on a node that only lags", "-b propose kv b --after 2", 0, "3\n", .log = "aa",
+	     .late_s = 1, .late_format = 6);
+	CASE("which may fail to catch up", "propose kv b --after 2", 4, "*use another node\n",
+	     .log = "aa", .late_s = 11, .late_format = 6);
+	CASE("an empty log has no format yet", "-b propose kv b --after 0", 0, "1\n");
+	node.log_format_max = 5;
+	CASE("an older module must be upgraded first", "propose kv b --after 1", 2,
+	     "*module is too old for --after*\n", .log = "a", .calls = "");
 }
 
 static void test_prefixes(void)
@@ -506,6 +621,8 @@ int main(void)
 	calls = mmap(NULL, TEXT_MAX, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	setenv("TZ", "EET-2", 1);
 	test_resumed_streams();
+	test_checked_streams();
+	test_conditions();
 	test_prefixes();
 	test_values();
 	test_readers();

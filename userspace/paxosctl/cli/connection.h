@@ -14,6 +14,7 @@ enum exit_status {
 	EXIT_UNHEALTHY = 4,	/* no quorum, busy, unhealthy or damaged */
 	EXIT_MISSING = 5,	/* not found */
 	EXIT_NO_MODULE = 6,
+	EXIT_LOST = 7,		/* the condition of propose --after did not hold */
 };
 
 /*

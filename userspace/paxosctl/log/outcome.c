@@ -24,7 +24,10 @@ static const struct result {
 	{ ENOSPC, OUTCOME_NEVER, "the journal is full until the log is trimmed" },
 	{ ECANCELED, OUTCOME_NEVER, "the previous value was not sent, so this one is withdrawn" },
 	{ EOPNOTSUPP, OUTCOME_NEVER,
-	  "this log cannot keep values in order until paxosctl upgrade finalize has run" },
+	  "order and conditions need a newer log format: run paxosctl upgrade finalize" },
+	{ EEXIST, OUTCOME_NEVER,
+	  "the value differs from the one that this client has proposed with its sequence number" },
+	{ EBADSLT, OUTCOME_NEVER, "the log's last value is in another slot" },
 	{ ETIMEDOUT, OUTCOME_UNKNOWN, MAY_BE_CHOSEN },
 	{ ESHUTDOWN, OUTCOME_UNKNOWN, "the group was stopped before it replied: " MAY_BE_CHOSEN },
 	{ EIO, OUTCOME_UNKNOWN, "this node is suspended: " MAY_BE_CHOSEN },
@@ -56,7 +59,10 @@ int outcome_status(int error)
 		[OUTCOME_UNKNOWN] = EXIT_UNKNOWN,
 	};
 
-	return status[outcome_of(error)];
+	/* The usual status would invite a retry, which cannot succeed. */
+	if (error == EEXIST)
+		return EXIT_REFUSED;
+	return error == EBADSLT ? EXIT_LOST : status[outcome_of(error)];
 }
 
 void outcome_text(int error, const char *message, uint32_t timeout_ms, char *text, size_t size)

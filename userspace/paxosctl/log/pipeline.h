@@ -22,7 +22,9 @@ struct flight {
 	int error;		/* positive errno */
 	uint64_t slot;
 	uint64_t ballot;
-	uint64_t newest;	/* see struct ipc_result */
+	uint64_t newest;	/* this and the next: see struct ipc_result */
+	uint64_t checksum;
+	uint64_t preceding;	/* the input's stream checksum before this value */
 	uint64_t latency_us;
 };
 
@@ -44,6 +46,9 @@ struct pipeline {
 	uint64_t client;	/* whose proposal this is; 0: nobody's in particular */
 	uint64_t sequence;	/* of @client; 0: each value's number */
 	bool ordered;		/* ask the kernel to keep the values in order */
+	bool conditional;	/* the log's last value must be in slot @after */
+	uint64_t after;
+	uint64_t checksum;	/* of the values taken from the input so far; 0: not computed */
 	bool singly;		/* keep only one in flight; done() may then use @value */
 	uint64_t skip_through;	/* do not propose the values through this number */
 	void *context;

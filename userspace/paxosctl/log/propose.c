@@ -14,6 +14,7 @@
 
 #include "../commands.h"
 #include "../health/queued.h"
+#include "condition.h"
 #include "interrupt.h"
 #include "outcome.h"
 #include "../cli/output.h"
@@ -132,7 +133,8 @@ static void on_done(void *context, const struct flight *flight)
 		print_failed_row(propose, flight);
 		return;
 	}
-	propose->prefix = flight->line;
+	if (stream_is_intact(&propose->stream))
+		propose->prefix = flight->line;
 	/* A concurrent run of this client has overtaken this one, so the slot is unknown. */
 	if (flight->error)
 		return;
@@ -157,6 +159,9 @@ static int fail_client(const struct propose *propose, int code, const char *text
 			     "shorten or remove that line, and repeat the run" :
 			     "repeat the same input";
 
+	if (propose->stream.differs)
+		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, but do not repeat this run: "
+			    STREAM_RIVAL, text, propose->prefix);
 	if (!failed->refused && (failed->error == ESTALE || failed->error == ENOLINK))
 		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, but do not repeat this run: "
 			    STREAM_USE_NEW_ID, text, propose->prefix);
@@ -250,6 +255,8 @@ static int propose_input(struct propose *propose)
 	bool shown = !settings.json && !settings.brief && isatty(STDOUT_FILENO);
 	int error, code = propose->many ? stream_begin(&propose->stream, &propose->pipeline) : 0;
 
+	if (propose->pipeline.conditional)
+		code = condition_begin(&propose->pipeline);
 	if (code)
 		return code;
 	propose->rows = !propose->input.lines || !shown;
@@ -264,7 +271,8 @@ static int propose_input(struct propose *propose)
 	if (error)
 		code = report_broken(propose, error);
 	else
-		code = stream_end(&propose->stream, &propose->pipeline) ?: report(propose);
+		code = stream_end(&propose->stream, &propose->pipeline) ?:
+		       condition_report(&propose->pipeline, &propose->failed) ?: report(propose);
 	interrupt_finish();
 	return code;
 }
@@ -336,6 +344,8 @@ static const struct option_row propose_options[] = {
 	  AS_NUMBER(pipeline.client, 1, UINT64_MAX) },
 	{ "seq", "N", "a number that rises with each new value; repeat it only in a retry",
 	  AS_NUMBER(pipeline.sequence, 1, UINT64_MAX) },
+	{ "after", "SLOT", "append only if the last value is in SLOT; 0: if there is none",
+	  AS_NUMBER(pipeline.after, 0, PAXOS_AFTER_MAX) },
 	{ 0 },
 };
 
@@ -349,6 +359,9 @@ static int propose_run(const struct args *args)
 				  args_has(args, "lines") || args_has(args, "null"));
 	if (!code)
 		code = check_client(args, &propose);
+	propose.pipeline.conditional = args_has(args, "after");
+	if (!code && propose.pipeline.conditional && propose.many)
+		code = args_fail(args, "--after applies to a single value, so it cannot be combined with --lines, --null or several values");
 	if (!code && args->force && propose.input.words)
 		code = args_fail(args, "-f means --force, which propose does not accept: use --file to read a file");
 	if (code)
@@ -375,4 +388,5 @@ COMMAND(propose, "propose", propose_run, CATEGORY_LOG, "GROUP [VALUE...]",
 	"append values to the log and print their slots", .example = "kv hello",
 	.options = propose_options, .changes = true,
 	.notes = "A single VALUE of - proposes all of standard input. Several values are "
-		 "chosen in their order. After a timeout, a value may still be chosen.");
+		 "chosen in their order. After a timeout, a value may still be chosen. If the "
+		 "condition of --after fails, the exit status is 7.");
