@@ -53,6 +53,11 @@ make_mistake() {
 	on 1 'ask "SET greeting hello" && ask "SET greeting oops" && ask SAVE'
 }
 
+install_script() { # name: the guide's script that begins with it
+	awk -v name="$1" '/^```/ { inside = 0 } $1 == "#" && $2 == name { inside = 1; print previous }
+		inside; { previous = $0 }' /raw-log.md >"/bin/$1" && chmod +x "/bin/$1"
+}
+
 before() { # scene [application]
 	[ "${2-}" = "$application" ] || reusable=false
 	application=${2-}
@@ -62,6 +67,8 @@ before() { # scene [application]
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | trim-the-log) new_group insecure ;;
 	restore) make_mistake ;;
+	decide-something-once | keep-a-counter)
+		blank_hosts && create_group && on_each "1 2 3" 'paxosctl wait kv ready' ;;
 	*) $reusable || new_group ;;
 	esac || return
 	case $1 in
@@ -76,9 +83,8 @@ before() { # scene [application]
 	install-a-snapshot) trim_without_host3 && sleep 4 ;;
 	restore-a-backup-of-the-log)
 		on 1 'paxosctl backup kv kv.backup' && lose_disk 1 && lose_disk 2 && lose_disk 3 ;;
-	ship-a-growing-file)
-		awk '/^```/ { inside = $0 == "```sh"; next } inside' /raw-log.md >/bin/ship-log &&
-			chmod +x /bin/ship-log ;;
+	ship-a-growing-file) install_script ship-log ;;
+	keep-a-counter) install_script increment ;;
 	rotate-the-key) old_key=$(key_id) ;;
 	esac
 }
@@ -127,6 +133,13 @@ ships_each_line_once() {
 			"start first second start third fourth fifth" ] &&
 		on 1 ': >/srv/app.log' && [[ $(ship 2>&1) = *truncated ]] &&
 		on 1 'rm -r /srv/{shipped,old,app.log*}'
+}
+
+# The guide has counted to 3.  Each host then increments twice, and all at the same time.
+counts_each_once() {
+	local host
+	[ "$(for host in 1 2 3; do on $host 'increment kv && increment kv' & done | sort -n | xargs)" = \
+		"4 5 6 7 8 9" ] && on 2 'paxosctl learn kv --raw | cmp - <(seq 9)'
 }
 
 key_id() { on 1 'paxosctl -j status kv' | grep -o '"key":"[0-9a-f]\{8\}"'; }
@@ -221,6 +234,8 @@ after() { # scene [plain]
 		on 2 "paxosctl learn kv --sync --raw | tail -n 30 | cmp - <(seq 30)" &&
 			reusable=true ;;
 	ship-a-growing-file) ships_each_line_once && reusable=true ;;
+	decide-something-once) [ "$(on 3 'paxosctl learn kv --raw')" = blue ] ;;
+	keep-a-counter) counts_each_once ;;
 	resume-a-consumer) consumer_resumes && consumer_survives_power_cut && reusable=true ;;
 	install-a-snapshot) works "1 2 3" ;;	# trimmed and without a key, so not reusable
 	back-up) works "1 2 3" && restore_backup ;;

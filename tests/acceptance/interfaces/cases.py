@@ -46,6 +46,11 @@ class Needed(dict):
     stderr = '{"warning":{"message":"do not stop this host: group kv needs it; see paxosctl status"}}\n'
 
 
+class Loser(dict):
+    """The shape of the result of a condition that fails in an empty log."""
+    stderr = '{"error":{"code":7,"message":"not appended: the log has no value yet"}}\n'
+
+
 class KeepsLog(dict):
     """The shape of a result that comes with the warning that --force has emptied nothing."""
     stderr = ('{"warning":{"message":"group made exists, and keeps its log: --force does not empty it. '
@@ -103,7 +108,7 @@ STATUS = {
     "snapshot_needed": (int, None), "strays": [STRAY],
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
     "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
-    "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 5,
+    "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 6,
     "keep_copy": bool, "window": (256, None), "single_copy": None, "kernel": None,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
@@ -370,6 +375,14 @@ STORY = [
     SWEEP,
 
     # The log.
+    (1, "propose kv first --after 1", 7,
+     Loser(error={"code": 7, "message": str}, outcome="never", last_slot=0)),
+    (1, "propose kv first --after 0", 0, PROPOSED),
+    (1, "propose kv second --after 0 -b", 7, Text(r"[1-9]\d*\n")),
+    (1, "propose kv a b --after 0", 1, "--after applies to a single value"),
+    (1, "propose kv --lines --after 0 </tmp/lines", 1, "--after applies to a single value"),
+    (1, "propose kv --null --after 0 </tmp/records", 1, "--after applies to a single value"),
+    (1, "propose kv x --after 281474976710655", 1, "--after expects a number from 0"),
     (1, "propose kv hello", 0, PROPOSED),
     (1, "propose kv hello", 0, Text(r"slot \d+  ballot \d+\.\d+  \d+\.\d{3} ms\n")),
     (2, "propose kv a b c", 0, Lines(PROPOSED, 3)),
@@ -379,6 +392,7 @@ STORY = [
     (1, "propose kv --lines --file /tmp/lines", 0, Lines(PROPOSED_LINE, 3)),
     (1, "propose kv --null </tmp/records", 0, Lines(PROPOSED_LINE, 2)),
     (1, "propose kv once --client 7 --seq 1", 0, PROPOSED),
+    (1, "propose kv other --client 7 --seq 1", 2, "the value differs"),
     (1, "propose kv once --client 7", 1, "--seq"),
     (1, "propose kv once --client 0 --seq 1", 1, "--client"),
     (1, "propose kv once --client 7 --seq x", 1, "--seq"),
@@ -485,7 +499,7 @@ STORY = [
     (1, "claim del kv backup", 0, {"group": "kv", "name": "backup", "changed": True}),
     (1, "claim del kv backup", 5, "claim"),
     (1, "claim del kv backup --idempotent", 0, {"group": "kv", "name": "backup", "changed": False}),
-    (1, "upgrade finalize kv", 0, {"group": "kv", "log_format": 5, "changed": False}),
+    (1, "upgrade finalize kv", 0, {"group": "kv", "log_format": 6, "changed": False}),
 
     # Keys.
     (1, "key add kv none", 0, {"group": "kv", "key": "none"}),

@@ -40,8 +40,9 @@ repeats_after_kill() {
 repeats_nothing() { refuses 0 "skipped 2500 lines" stream 1 --client 7 && is_input 1 killed; }
 
 other_input_is_refused() {
-	input other 3000 && refuses 2 "line 2493 differs" stream 1 --client 7 &&
-		input other 20 && refuses 2 "already proposed 2500 values" stream 1 --client 7 &&
+	input other 3000 && refuses 2 "line 1 differs" stream 1 --client 7 &&
+		input killed 20 && refuses 2 "already proposed 2500 values" stream 1 --client 7 &&
+		input other 20 &&
 		px 1 propose kv single --client 8 --seq 5 && refuses 3 "previous value" stream 1 --client 8 &&
 		refuses 3 "do not repeat this run" stream 1 --client 8 && is "" logged 1 other
 }
@@ -112,7 +113,7 @@ plain_runs_evict_nobody() { many_runs "a& b" && input killed 2500 && repeats_not
 
 continues_after_trim() {
 	px 1 trim kv "$(px 1 -b barrier kv)" && input killed 2600 &&
-		refuses 0 "not compared" stream 1 --client 7 && is_input 2 killed
+		lacks "not compared" eval 'stream 1 --client 7 2>&1' && is_input 2 killed
 }
 
 # A producer that waits for input is evicted too, and its advice must not repeat a line.

@@ -246,7 +246,7 @@ stale_membership() {
 salvage_shows_ancestry() {
 	local log disk
 	disk=$(disk_of 1) log=$(field 1 log_id) && px 1 claim set kv app 2 && stop_node 1 &&
-		refuses 0 "$log, format 5" paxosctl inspect "$disk" &&
+		refuses 0 "$log, format 6" paxosctl inspect "$disk" &&
 		twice 2 paxosctl salvage "$disk" --force | grep "^ancestor  *$log" &&
 		paxosctl -j salvage "$disk" --idempotent >/tmp/salvaged &&
 		grep -F '"claims":[{"name":"app","slot":2}]' /tmp/salvaged &&

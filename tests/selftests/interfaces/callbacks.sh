@@ -76,6 +76,8 @@ ok "a cancellation waits for a running callback, and refuses only its own reques
 ok "overlapping cancellations each wait for all their callbacks, and for no other" step overlapping
 ok "a callback that fills the queue shuts out no other caller" step crowded
 ok "ordered values are copied, and learned once and in order" step ordered
+ok "a retry with another value fails" step different
+ok "of two conditional values, the loser gets the winner's slot" step conditional
 ok "a learner's callbacks are repeated on request, run alone, and end with a stop" learner_steps
 ok "a learner is notified of each snapshot that its node needs" learner_is_notified
 ok "the example skips the slots that its node cannot get" example_skips

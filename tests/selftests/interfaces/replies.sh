@@ -94,7 +94,7 @@ lone_node() {
 		state_ms=* room=1 gid=7 pending=0 retain=9999 gid_snapshots key=* other_key=* \
 		reason_code=1 tolerance=$((2 ** 32 - 2)) safe_to_stop=0 can_vote=0 $settings priority=5 \
 		pinned=0 slow_disk=0 never_lead=0 vmgenid=? stalled_ms=0 keep_copy=1 fullness=* \
-		profiles=#44 } ok
+		profiles=#44 governs=0 window=256 } ok
 	stats group=a => group=a node=1 stats{ since_ms=* chosen=0 unknown=0 withdrawn=0 full=0 \
 		stale=0 barriers=0 values=0 noops=0 configs=0 value_bytes=0 leaders=0 received=0 \
 		malformed=0 foreign=0 no_memory=0 sent=0 unsent=0 writes=0 written_bytes=0 \
@@ -118,6 +118,10 @@ bad_commands() {
 	propose group=a proposal{ value=x client=1 sequence=0 } => EINVAL client ids and ... start at 1
 	propose group=a stream=1 proposal{ value=x } => EINVAL each proposal of a stream needs ...
 	propose group=a stream=1 proposal{ value=x client=1 sequence=1 } => EINVAL each proposal ...
+	propose group=a proposal{ value=x after=$((2 ** 48 - 1)) } => ERANGE a condition can name at most ...
+	propose group=a proposal{ value=x after=18446744073709551615 } => ERANGE a condition can name ...
+	propose group=a proposal{ value=x client=1 sequence=1 ordered after=0 } => EINVAL an ordered ...
+	propose group=a stream=1 proposal{ value=x sequence=1 after=0 } => EINVAL an ordered proposal ...
 	barrier group=a timeout_ms=3600001 => EINVAL timeout is 3600001 ms: ...
 	barrier group=a generation=0 => EIDRM the group was restarted; read its log again first
 	dump learn group=a slot=0 => EINVAL slot numbers start at 1
@@ -171,7 +175,7 @@ two_voters() {
 		given_address=127.0.0.1:7402 mode=1 learn=1 disk_worked_ms=* } ... log_id=#16 ... ok
 	until status group=b => ... peer{ node=1 ... key=* other_key=* ... priority=5 ... } ... \
 		room=1 pending=0 key=* log_id=#16 claim{ name=x* slot=* } tolerance=0 ... never_lead=1 \
-		vmgenid=? unclaimed{ name=redis $report running=1 } ... profiles=#88 } ok
+		vmgenid=? unclaimed{ name=redis $report running=1 } ... profiles=#88 governs=0 window=256 } ok
 	group_set group=a never_lead=0 priority=6 keep_copy=0 retain=0 => group=a ok
 	status group=a => ... pending=* gid_snapshots ... priority=6 ... keep_copy=0 ...
 	EOF
@@ -199,6 +203,27 @@ queued_commands() {
 	post barrier group=a
 	message => ${succeeded% ok}
 	nothing
+	EOF
+}
+
+# The letters x and y differ in one bit.  The checksum is the example in paxos(4).
+verdicts() {
+	local slot first='client=2 sequence=1 ordered' last='client=2 sequence=10 ordered'
+	slot=$(px 9 -b propose a x) && ask <<-EOF
+	propose group=b proposal{ value=x after=0 } => group=b result{ cookie=0 error=57 slot=$slot \
+		message=not appended: the last value is in slot $slot } ok
+	propose group=b proposal{ value=x after=$((2 ** 48 - 2)) } => ... error=57 slot=$slot ...
+	propose group=b proposal{ value=x after=$((2 ** 48 - 2)) client=2 sequence=1 } \
+		=> group=b result{ cookie=0 error=116 slot=$slot message=the condition failed, but ... } ok
+	propose group=b proposal{ value=x after=$slot } proposal{ value=y after=$slot } \
+		=> group=b result{ cookie=0 $chosen_result } result{ cookie=0 error=57 ... } ok
+	propose group=a $(repeat 10 'proposal{ value=x client=2 sequence=%d ordered } ')
+	propose group=a proposal{ value=x $first } => ... error=114 ... sequence=10 \
+		checksum=12128290643315302072 } ok
+	propose group=a proposal{ value=y $first } => group=a result{ cookie=0 error=17 slot=0 \
+		message=the client has used sequence 1 for another value } ok
+	propose group=a proposal{ value=y $last } => ... error=17 slot=[1-9]* ...
+	propose group=a proposal{ value=x $last } => ... error=0 slot=[1-9]* ballot=0 } ok
 	EOF
 }
 
@@ -343,6 +368,7 @@ ok "replies: the status, counters and events of a node that waits for another" l
 ok "replies: malformed commands are refused, and the text says why" bad_commands
 ok "replies: a peer's status and reports, and the entries of the log" two_voters
 ok "replies: a queued command is acknowledged after its only reply" queued_commands
+ok "replies: a failed condition, a retry with another value, and the stream checksum" verdicts
 ok "replies: a full socket loses no acknowledgment, and none overtakes its results" full_socket
 ok "replies: events and stray datagrams of a node that joins and is removed" third_node
 ok "replies: a deletion is acknowledged after its reply, also on a full socket" deletions

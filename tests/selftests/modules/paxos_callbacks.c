@@ -351,6 +351,47 @@ static void step_retry(void)
 	CHECK(paxos_propose_sync(group, &ordered, NULL) == -EINVAL);
 }
 
+/* The values "b" and "c" differ in one bit. */
+static void step_different(void)
+{
+	struct paxos_proposal proposal = { .value = "b", .length = 1, .client = 4 };
+	int i;
+
+	for (i = 1; i <= 10; i++) {
+		proposal.sequence = i | PAXOS_ORDERED;
+		CHECK(!paxos_propose_sync(group, &proposal, NULL));
+	}
+	proposal.value = "c";
+	CHECK(paxos_propose_sync(group, &proposal, NULL) == -EEXIST);
+	proposal.sequence = 1 | PAXOS_ORDERED;
+	CHECK(!paxos_propose_async(group, &proposal, GFP_KERNEL, done, &probes.a));
+	CHECK(comes_true(probes.a.calls) && probes.a.err == -EEXIST);
+}
+
+static void step_conditional(void)
+{
+	struct paxos_proposal proposal = { .value = "b", .length = 1, .conditional = true };
+	u64 last = 0, slot = 0;
+
+	CHECK(!paxos_propose(group, "value", 5, HZ, &last));
+	CHECK(paxos_propose_sync(group, &proposal, &slot) == -EBADSLT && slot == last);
+	proposal.after = last;
+	CHECK(!paxos_propose_async(group, &proposal, GFP_KERNEL, done, &probes.a));
+	CHECK(!paxos_propose_async(group, &proposal, GFP_KERNEL, done, &probes.b));
+	CHECK(comes_true(probes.a.calls && probes.b.calls) && probes.a.slot > last);
+	CHECK(!probes.a.err && probes.b.err == -EBADSLT && probes.b.slot == probes.a.slot);
+
+	proposal.after = PAXOS_AFTER_MAX + 1;
+	CHECK(paxos_propose_sync(group, &proposal, NULL) == -ERANGE);
+	proposal.after = last;
+	proposal.conditional = false;
+	CHECK(paxos_propose_sync(group, &proposal, NULL) == -EINVAL);
+	proposal.conditional = true;
+	proposal.client = 5;
+	proposal.sequence = 1 | PAXOS_ORDERED;
+	CHECK(paxos_propose_sync(group, &proposal, NULL) == -EINVAL);
+}
+
 static int fill(enum kind kind, paxos_done_fn callback, struct probe *probe)
 {
 	int count = 0;
@@ -594,6 +635,8 @@ static const struct {
 	{ "nested", step_nested },
 	{ "timeouts", step_timeouts },
 	{ "retry", step_retry },
+	{ "different", step_different },
+	{ "conditional", step_conditional },
 	{ "crowded", step_crowded },
 	{ "ordered", step_ordered },
 	{ "learner", step_learner },
