@@ -246,7 +246,7 @@ static void test_many(void)
 	tap_ok(fake.most == PAXOS_INFLIGHT_MAX, "the window is used, and no more than that");
 }
 
-/* Each round takes half a second, because the fake waits until the tool has sent all that it may. */
+/* Each round takes half a second, because the fake waits until the tool has sent all it may. */
 static void test_wide_window(void)
 {
 	struct fake fake = { .on_request = true, .window = 700, .wide_through = 256 };

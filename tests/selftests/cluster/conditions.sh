@@ -59,7 +59,7 @@ increments() { # worker
 		[ "$1" = 3 ] || id=(--client "$1" --seq "$n")
 		echo "begin $1.$n" >>/tmp/history
 		while :; do
-			slot=$(append "$node" "count $((count + 1)) $after $1.$n" $after -t 0.5 "${id[@]}")
+			slot=$(append "$node" "count $((count + 1)) $after $1.$n" "$after" -t 0.5 "${id[@]}")
 			status=$?
 			[[ $status != [07] && $1 != 3 && ! -e /tmp/failed ]] || break
 			node=$((node % 3 + 1))
