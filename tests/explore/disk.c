@@ -68,6 +68,7 @@ bool disk_corrupt(struct disk *disk, u64 slot)
 		record = *record_at(disk->record[i]);
 		if (record.slot != slot || record.entry.type != PAXOS_ENTRY_VALUE || record.faulty)
 			continue;
+		record.entry.value.crc = paxos_value_checksum(&record.entry.value);
 		record.entry.value.data = NULL;
 		disk->record[i] = intern_record(&record);
 		found = true;

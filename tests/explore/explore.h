@@ -34,7 +34,7 @@
 #define BODY_MAX		2048	/* bytes of a message */
 #define BATCH_MAX		24	/* records of a batch, or messages that wait for it */
 #define OBSERVATIONS_MAX	48	/* of one event */
-#define VOTES_MAX		30	/* in one state */
+#define VOTES_MAX		36	/* in one state */
 #define MESSAGES_MAX		56	/* in one state */
 #define NUMBER_MAX		0x7fff	/* of a message, an entry, a vote or a record */
 
@@ -60,6 +60,7 @@ enum event_kind {
 	EVENT_TRIM,
 	EVENT_SNAPSHOT,			/* argument: its last slot */
 	EVENT_CHANGE,
+	EVENT_WIDEN,
 	BUDGETED_KINDS,
 	EVENT_WRITE = BUDGETED_KINDS,
 	EVENT_RECEIVE,			/* argument: a message */
@@ -75,7 +76,8 @@ struct event {
 struct budget {
 	u32 events[BUDGETED_KINDS];
 	u32 slots, voters, states;
-	u32 lazy, forward, ordered, broadcast, basic, indirect, relay, audit, crosscheck;
+	u32 lazy, forward, ordered, conditional, broadcast, basic, indirect, relay;
+	u32 audit, crosscheck;
 };
 
 extern struct budget budget;
@@ -103,6 +105,7 @@ enum observation_kind {
 	OBSERVED_REPAIR,		/* number: the entry that replaces a lost value */
 	OBSERVED_SNAPSHOT,		/* the node skips all slots through this one */
 	OBSERVED_PROPOSAL_DONE,		/* number: the name of the value that got the slot */
+	OBSERVED_PROPOSAL_LOST,		/* number: the name of the value that lost to the slot */
 	OBSERVED_BARRIER_DONE,		/* number: the argument of the barrier's event */
 	OBSERVED_FAULT,			/* number: the text of a check that failed in the node */
 };
@@ -226,6 +229,7 @@ bool inside_leads(const struct paxos_replica *r);
 u32 inside_barriers(const struct paxos_replica *r);
 bool inside_campaign(struct paxos_replica *r, struct paxos_effects *fx);
 bool inside_heartbeat(struct paxos_replica *r, struct paxos_effects *fx);
+bool inside_widen(struct paxos_replica *r);
 void inside_feed(struct paxos_replica *r, void (*flush)(void));
 void inside_peers_know(struct paxos_replica *r, u64 slot);
 bool inside_propose_config(struct paxos_replica *r, struct paxos_value value,

@@ -256,9 +256,11 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	reduce_promise(&r->acceptor.promise);
 	reduce_queue(r);
 	CLEAR(r->acceptor.replies);
+	/* Only HELLOs compare histories. */
+	CLEAR(r->history);
 	/* Flow control, which values of two bytes never reach, and batching, which is off. */
 	CLEAR(r->proposer.open_limit);
-	CLEAR(r->pipeline);
+	r->pipeline = (struct paxos_pipeline) { .asked = r->pipeline.asked && !r->table.widened };
 	CLEAR(r->share);
 	CLEAR(r->deferred);
 	/* Only a restart or a change depends on the commit index in the journal. */

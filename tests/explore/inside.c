@@ -66,6 +66,13 @@ bool inside_heartbeat(struct paxos_replica *r, struct paxos_effects *fx)
 	return true;
 }
 
+/* As if a follower had asked the leader for a wide window. */
+bool inside_widen(struct paxos_replica *r)
+{
+	r->pipeline.asked = true;
+	return paxos_leads(r) && paxos_pipeline_wants_wide(r);
+}
+
 /*
  * Both peers request the whole log, as with LEARN.  The feeds end within
  * @flush.  A feed would skip the slots that its peer is known to have, so hide that knowledge.

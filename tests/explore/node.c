@@ -152,6 +152,10 @@ static void reply(const struct paxos_answer *answer)
 {
 	u16 number = answer->cookie;
 
+	if (answer->why == PAXOS_WHY_LOST)
+		observe(OBSERVED_PROPOSAL_LOST, answer->slot, number);
+	if (answer->why == PAXOS_WHY_DIFFERENT)
+		fault("rule 14: the retry of a value was taken for another value");
 	if (answer->outcome != PAXOS_OUTCOME_CHOSEN)
 		return;
 	if (answer->cookie - number == COOKIE_PROPOSAL)
@@ -311,6 +315,7 @@ static bool may_propose(void)
 static bool propose(enum event_kind kind)
 {
 	u16 name = node_value_name(node, kind);
+	u64 after = kind == EVENT_CLIENT ? 0 : paxos_replica_table(&node->replica)->last_value;
 	u8 value[] = { name >> 8, name };
 
 	node->proposals += kind == EVENT_PROPOSE;
@@ -321,6 +326,7 @@ static bool propose(enum event_kind kind)
 		.client = kind == EVENT_CLIENT ? CLIENT : 0,
 		.sequence = kind == EVENT_CLIENT,
 		.ordered = budget.ordered,
+		.condition = budget.conditional ? after + 1 : 0,
 	});
 }
 
@@ -402,6 +408,8 @@ static bool run(struct event event)
 		return install_snapshot(event.argument);
 	case EVENT_CHANGE:
 		return change_voters();
+	case EVENT_WIDEN:
+		return inside_widen(&node->replica);
 	case EVENT_WRITE:
 		if (!node->disk.writing)
 			return false;

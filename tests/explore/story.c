@@ -37,6 +37,8 @@ const char *story_entry(u16 number)
 
 	if (entry->type == PAXOS_ENTRY_CONFIG)
 		snprintf(text, sizeof(text), "node %u's change of voters", origin);
+	else if (entry->type == PAXOS_ENTRY_FORMAT)
+		snprintf(text, sizeof(text), "node %u's widening", origin);
 	else if (entry->type != PAXOS_ENTRY_VALUE)
 		snprintf(text, sizeof(text), entry->type ? "node %u's no-op" : "no entry", origin);
 	else if (!entry->value.data)
@@ -135,6 +137,7 @@ void story_event(const struct node *node, struct event event)
 		[EVENT_BARRIER] = "is asked for a barrier",
 		[EVENT_CRASH] = "crashes and restarts",
 		[EVENT_TRIM] = "trims the slots that it has delivered",
+		[EVENT_WIDEN] = "is asked for a wide window",
 		[EVENT_WRITE] = "completes a disk write",
 	};
 	u16 name = node_value_name(node, event.kind);
@@ -194,6 +197,10 @@ static void print_observation(struct observation seen)
 		break;
 	case OBSERVED_PROPOSAL_DONE:
 		printf(INDENT "It tells its caller that value %c%c has slot %u.\n",
+		       seen.number >> 8, seen.number & 0xff, seen.slot);
+		break;
+	case OBSERVED_PROPOSAL_LOST:
+		printf(INDENT "It tells its caller that value %c%c has lost to slot %u.\n",
 		       seen.number >> 8, seen.number & 0xff, seen.slot);
 		break;
 	case OBSERVED_BARRIER_DONE:

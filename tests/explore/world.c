@@ -70,6 +70,19 @@ static bool is_early(const struct world *world, u32 slot)
 	return true;
 }
 
+/* Rule 15: does the entry of @slot name another slot than that of the last value before it? */
+static bool loses(const struct world *world, u32 slot)
+{
+	const struct paxos_entry *entry = entry_at(world->chosen[slot]);
+
+	if (!entry->condition)
+		return false;
+	while (--slot && !(entry_at(world->chosen[slot])->type == PAXOS_ENTRY_VALUE &&
+			   takes_effect(world, slot)))
+		;
+	return entry->condition != slot + 1;
+}
+
 /*
  * Must the entry of @slot be delivered as a value or a change?  The slots through it are chosen.
  * All changes replace the initial configuration, so only one takes effect.
@@ -85,7 +98,7 @@ static bool takes_effect(const struct world *world, u32 slot)
 		     takes_effect(world, i)))
 			return false;
 	}
-	return is_proposal(entry) && !is_early(world, slot);
+	return is_proposal(entry) && !is_early(world, slot) && !loses(world, slot);
 }
 
 /* The first slot that is not chosen. */
@@ -98,10 +111,18 @@ static u32 first_undecided(const struct world *world)
 	return slot;
 }
 
-/* Rule 13. */
+/* Rule 13: the window in @slot.  Slot 1 sets the format, so any later FORMAT entry widens. */
+static u32 window_in(const struct world *world, u32 slot)
+{
+	for (u32 i = FIRST_SLOT; i <= slot; i++)
+		if (entry_at(world->chosen[i])->type == PAXOS_ENTRY_FORMAT)
+			return PAXOS_WIDE_WINDOW;
+	return PAXOS_WINDOW;
+}
+
 static u32 voters_of(const struct world *world, u32 slot)
 {
-	for (u32 i = 1; i + PAXOS_WINDOW <= slot; i++)
+	for (u32 i = 1; i < first_undecided(world) && i + window_in(world, i) <= slot; i++)
 		if (entry_at(world->chosen[i])->type == PAXOS_ENTRY_CONFIG &&
 		    takes_effect(world, i))
 			return budget_new_voters();
@@ -113,7 +134,7 @@ static const char *count_vote(struct world *world, const struct vote *vote)
 	u32 slot = vote->slot, accepted = 0, voters;
 	const struct vote *other;
 
-	if (slot >= first_undecided(world) + PAXOS_WINDOW)
+	if (slot >= first_undecided(world) + window_in(world, first_undecided(world) - 1))
 		return violation("rule 13: slot %u was proposed while its voters depend on the undecided slot %u",
 				 slot, first_undecided(world));
 	for (u32 i = 0; i < world->votes; i++) {
@@ -142,6 +163,7 @@ static bool matches(const struct paxos_entry *delivered, const struct paxos_entr
 {
 	struct paxos_entry entry = *delivered;
 
+	entry.value.crc = 0;
 	entry.value.data = entry.value.data ?: chosen->value.data;
 	return entry_at(intern_entry(&entry)) == chosen;
 }
@@ -159,7 +181,7 @@ static const char *check_delivery(struct world *world, struct observation seen)
 		return violation("learning: %s was delivered in slot %u, where %s is chosen",
 				 story_entry(seen.number), slot, story_entry(chosen));
 	if (seen.kind == OBSERVED_DELIVERY && !takes_effect(world, slot))
-		return violation("rule 8: %s took effect in slot %u, but is a duplicate or superseded",
+		return violation("rule 8: %s took effect in slot %u, but must be a no-op",
 				 story_entry(chosen), slot);
 	if (seen.kind == OBSERVED_NOOP && takes_effect(world, slot))
 		return violation("rule 8: %s was dropped in slot %u, but is not a duplicate",
@@ -168,17 +190,33 @@ static const char *check_delivery(struct world *world, struct observation seen)
 	return NULL;
 }
 
-static const char *check_reply(const struct world *world, u32 slot, u16 name)
+/* The name of the value that is delivered in @slot; 0: none. */
+static u16 value_in(const struct world *world, u32 slot)
 {
 	const struct paxos_entry *entry;
 
-	if (slot && slot < first_undecided(world) && takes_effect(world, slot)) {
-		entry = entry_at(world->chosen[slot]);
-		if (entry->type == PAXOS_ENTRY_VALUE &&
-		    VALUE_NAME(entry->value.data[0], entry->value.data[1]) == name)
-			return NULL;
-	}
+	if (!slot || slot >= first_undecided(world) || !takes_effect(world, slot))
+		return 0;
+	entry = entry_at(world->chosen[slot]);
+	return entry->type == PAXOS_ENTRY_VALUE ?
+	       VALUE_NAME(entry->value.data[0], entry->value.data[1]) : 0;
+}
+
+static const char *check_reply(const struct world *world, u32 slot, u16 name)
+{
+	if (value_in(world, slot) == name)
+		return NULL;
 	return violation("reply: the acknowledged value is not delivered in slot %u", slot);
+}
+
+static const char *check_loss(const struct world *world, u32 slot, u16 name)
+{
+	for (u32 i = 1; i < first_undecided(world); i++)
+		if (value_in(world, i) == name)
+			return violation("rule 15: the winner of slot %u was told that it lost", i);
+	if (value_in(world, slot))
+		return NULL;
+	return violation("rule 15: a loser was referred to slot %u, which has no value", slot);
 }
 
 /* Returns the description of a violation, or NULL. */
@@ -203,6 +241,8 @@ const char *world_observe(struct world *world, struct observation seen)
 				 first_undecided(world));
 	case OBSERVED_PROPOSAL_DONE:
 		return check_reply(world, seen.slot, seen.number);
+	case OBSERVED_PROPOSAL_LOST:
+		return check_loss(world, seen.slot, seen.number);
 	case OBSERVED_BARRIER_DONE:
 		if (seen.slot >= first_undecided(world))
 			return violation("barrier: it returned slot %u, but slot %u is undecided",
