@@ -117,6 +117,8 @@ static void make_entry(struct script *script, struct paxos_record *record)
 	};
 	if (entry->type == PAXOS_ENTRY_NOOP)
 		return;
+	if (entry->type == PAXOS_ENTRY_VALUE && script_below(script, 4) == 1)
+		entry->condition = 1 + port_min(script_take(script, 6), PAXOS_AFTER_MAX);
 	entry->value.length = 1 + script_below(script, script_u8(script) % 4 ? 600 : 9000);
 	entry->value.data = j->values + script_below(script, PAXOS_VALUE_MAX);
 }
@@ -126,11 +128,11 @@ static bool add_record(struct script *script, struct written *to)
 	static const u16 types[] = {
 		PAXOS_RECORD_ACCEPTED, PAXOS_RECORD_ACCEPTED, PAXOS_RECORD_ACCEPTED,
 		PAXOS_RECORD_LEARNED, PAXOS_RECORD_CHOSEN, PAXOS_RECORD_PEER,
-		PAXOS_RECORD_CONFIRMED, PAXOS_RECORD_TABLE,
+		PAXOS_RECORD_CONFIRMED, PAXOS_RECORD_TABLE, PAXOS_RECORD_DIVERGED,
 	};
 	struct paxos_record *record = &to->record[to->records];
 
-	*record = (struct paxos_record) { .type = types[script_below(script, 8)] };
+	*record = (struct paxos_record) { .type = types[script_below(script, ARRAY_SIZE(types))] };
 	switch (record->type) {
 	case PAXOS_RECORD_ACCEPTED:
 	case PAXOS_RECORD_LEARNED:
@@ -146,6 +148,7 @@ static bool add_record(struct script *script, struct written *to)
 		memset(record->disk, record->slot, sizeof(record->disk));
 		break;
 	case PAXOS_RECORD_CHOSEN:
+	case PAXOS_RECORD_DIVERGED:
 		record->slot = 1 + script_below(script, 200);
 		break;
 	}
@@ -258,6 +261,11 @@ static void check_record(const struct paxos_record *was, const struct paxos_reco
 	must(is->entry.type == was->entry.type &&
 	     paxos_id_equal(&is->entry.id, &was->entry.id));
 	must(is->entry.value.length == was->entry.value.length);
+	must(is->entry.condition == was->entry.condition);
+	/* Rule 14: a value keeps its checksum even if it is lost. */
+	if (was->entry.type == PAXOS_ENTRY_VALUE)
+		must(paxos_value_checksum(&is->entry.value) ==
+		     paxos_value_checksum(&was->entry.value));
 	if (is->faulty) {
 		/* Rule 9: nothing but a value may be lost. */
 		must(was->entry.type == PAXOS_ENTRY_VALUE && !is->entry.value.data);

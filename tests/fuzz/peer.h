@@ -15,6 +15,7 @@ struct peer {
 	struct script *script;
 	u64 promised, ballot;		/* ballots of that node, */
 	u64 delivered, commit, trim, next_slot, install;	/* slots, */
+	u64 last_value;
 	u64 heartbeat, answers;		/* numbers that it counts, */
 	u64 nonce;			/* and its session */
 	u16 node;			/* its id; 0: HELLOs carry disk items only */
@@ -26,6 +27,7 @@ struct peer {
 
 u64 peer_ballot(struct peer *peer);
 u64 peer_slot(struct peer *peer);
+u64 peer_condition(struct peer *peer);
 void peer_entries(struct peer *peer, struct paxos_writer *writer, u32 count);
 u32 peer_says(struct peer *peer, u8 type, u16 from, u8 *body);
 u32 peer_babbles(struct peer *peer, u8 *body);
