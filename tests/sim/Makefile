@@ -142,6 +142,9 @@ lab:
 	./sim --seeds 41..$(if $(LONG),2000,200) --with streams
 	./sim --seeds 1..36 --with streams,pairs
 	./sim --seeds 1..20 --with streams,small-ring,upgrade
+	./sim --seeds 1..30 --with wide,small-ring,changes
+	./sim --seeds 1..$(if $(LONG),1000,60) --with fork --deliveries 300
+	./sim --seeds 1..3 --with forgotten-winner
 	./sim --seeds 13..$(if $(LONG),400,60) --with overload
 	./sim --seeds 2..4 --with bulk
 	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks

@@ -12,6 +12,7 @@
 
 #define VOTERS_MAX	5u
 #define BUSY_ROUNDS	64u
+#define BUSY_VALUES	(BUSY_ROUNDS * 4 * VOTERS_MAX)	/* more than those rounds propose */
 
 static u32 branch_values(struct sim *sim)
 {
@@ -52,6 +53,22 @@ static void extend_log(struct node *node, u32 values)
 			 is_drained))
 		sim_fail(sim, "liveness: a flood of values is not chosen");
 	recover_run(sim, sim->now_us + SECOND_US + 2 * recover_election_us(sim), NULL);
+}
+
+/* A control: a node restarts while one voter is as far behind as a rolled-back one could be. */
+static void lag_far(struct sim *sim, u32 majority, u32 odd)
+{
+	struct node *lagging = any_of(sim, odd), *node = any_of(sim, majority);
+
+	incident_stop(lagging);
+	extend_log(node, PAXOS_HISTORY_RECENT);
+	sim->network.lost_types = 1u << PAXOS_LEARN;
+	incident_start(lagging);
+	incident_stop(node);
+	incident_start(node);
+	incident_wait(sim, 4);
+	sim->network.lost_types = 0;
+	recover_expect(sim, "after a voter has lagged far");
 }
 
 /* Leave the @odd nodes down, with values that the running @majority has never seen. */
@@ -154,15 +171,10 @@ static void restart_alone(struct node *node)
 static void stay_stopped(struct node *node)
 {
 	struct sim *sim = node->sim;
-	struct paxos_view view;
-	u64 trim;
 
 	expect_stopped(node);
 	restart_alone(node);
-	paxos_replica_view(node->replica, &view);
-	trim = model_call(node, CALL_TRIM, 0);
-	model_call_at(sim, trim)->slot = view.durable;
-	if (incident_call(node, trim)->state != CALL_CHOSEN)
+	if (!incident_trim(node))
 		sim_fail(sim, "rule 16: n%u cannot trim", node->id);
 	restart_alone(node);
 	recover_expect(sim, "next to a node with another history");
@@ -184,9 +196,14 @@ void fork_run(struct sim *sim)
 		odd |= 1u << sim_one_of(sim, majority);
 	majority &= ~odd;
 	shape_keep_server(sim, odd);
+	if (!sim_below(sim, 8))
+		lag_far(sim, majority, odd);
 	extend_log(any_of(sim, majority), 1);
 	roll_back(sim, majority, odd);
 	extend_log(any_of(sim, majority), branch_values(sim));
+	/* A slot that only some peers still remember stops an odd node, but not durably. */
+	if (any_of(sim, odd)->delivered + PAXOS_HISTORY_RECENT - sim->model.top < BUSY_VALUES)
+		extend_log(any_of(sim, majority), BUSY_VALUES);
 	trace(sim, "the odd nodes return to a log of %llu slots",
 	      (unsigned long long)sim->model.top);
 	/* One node alone that is far behind looks like any node that lags. */

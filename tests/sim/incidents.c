@@ -56,6 +56,17 @@ struct call *incident_call(struct node *node, u64 number)
 	return model_call_at(sim, number);
 }
 
+/* Trim all that @node knows durably.  Returns false if that is refused. */
+bool incident_trim(struct node *node)
+{
+	u64 trim = model_call(node, CALL_TRIM, 0);
+	struct paxos_view view;
+
+	paxos_replica_view(node->replica, &view);
+	model_call_at(node->sim, trim)->slot = view.durable;
+	return incident_call(node, trim)->state == CALL_CHOSEN;
+}
+
 static struct node *new_node(struct sim *sim)
 {
 	node_init(sim, sim->nodes, true);

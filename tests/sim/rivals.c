@@ -11,6 +11,7 @@
 
 #define GUESS_PPM	100000u
 #define REPEAT_PPM	100000u
+#define ATTEMPTS_MAX	4u
 #define CROWD		100u	/* clients that propose at once, to evict others */
 
 struct rival {
@@ -130,20 +131,34 @@ static const struct call *try(struct node *node, u64 value)
 	return incident_call(node, model_call(node, CALL_VALUE, value));
 }
 
+/* Increment the counter on @node, in a healthy group.  The first condition may fail. */
+struct rival *rivals_win(struct node *node)
+{
+	struct sim *sim = node->sim;
+	struct rival *rival = &sim->rival[sim->config.rivals];
+	u32 attempts;
+
+	*rival = (struct rival) {};
+	begin_session(sim, rival);
+	for (attempts = 0; !rival->won; attempts++) {
+		if (attempts == ATTEMPTS_MAX)
+			sim_fail(sim, "rule 15: a rival without competition never wins");
+		rival->value = new_value(sim, rival, node);
+		try(node, rival->value);
+	}
+	return rival;
+}
+
 /* check/told.c fails the run if a winner is told that it lost, or a loser is left in doubt. */
 void rivals_forget_winner(struct sim *sim)
 {
-	struct rival *rival = &sim->rival[sim->config.rivals];
 	struct node *node = sim->node[sim_one_of(sim, recover_members(sim))];
+	struct rival *rival;
 	u64 evictions;
 
 	if (sim->config.small_ring || sim->config.unequal_disks || !sim->model.checked_from)
 		return;
-	begin_session(sim, rival);
-	while (!rival->won) {
-		rival->value = new_value(sim, rival, node);
-		try(node, rival->value);
-	}
+	rival = rivals_win(node);
 	evictions = sim->model.evictions + PAXOS_CLIENTS_MAX + PAXOS_EVICTED_MAX;
 	while (sim->model.evictions < evictions) {
 		add_crowd(node);

@@ -69,7 +69,9 @@ void wide_before_run(struct node *node)
 		inside_set_pipeline(node, PAXOS_WINDOW, true);
 	if (!sim->widening || !sim->faults)
 		return;
-	inside_set_pipeline(node, PAXOS_WIDE_WINDOW, false);
+	/* Mode basic keeps the smallest pipeline, but may inherit a wide log from mode multi. */
+	inside_set_pipeline(node, sim->config.mode == PAXOS_MODE_BASIC && sim->model.widened ?
+				  PAXOS_WINDOW : PAXOS_WIDE_WINDOW, false);
 	if (sim->flooded && inside_in_flight(node) > MANY_SLOTS) {
 		sim->flooded = false;
 		sim_push(sim, sim_below(sim, 2 * sim->config.latency_us + sim->config.write_us),
@@ -77,13 +79,18 @@ void wide_before_run(struct node *node)
 	}
 }
 
-/* When will @node find memory for the larger arrays?  A third of the nodes never do. */
+/*
+ * When will @node find memory for the larger arrays?  A third of the nodes never do, unless there
+ * are tie-breakers: a cramped node cannot take over a wide flight, and may be the only server.
+ */
 static u64 draw_growth_us(struct node *node)
 {
 	struct sim *sim = node->sim;
 
 	fault_did(FAULT_CRAMPED);
-	return sim_below(sim, 3) ? sim->now_us + sim_scaled(sim, 1000, SECOND_US) : ~0ull;
+	if (!sim_below(sim, 3) && !sim->config.tie_breakers)
+		return ~0ull;
+	return sim->now_us + sim_scaled(sim, 1000, 4 * recover_election_us(sim));
 }
 
 /* As kmod/engine/step.c. */

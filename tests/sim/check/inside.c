@@ -55,6 +55,7 @@ void inside_come_round(struct node *node)
 void inside_set_pipeline(struct node *node, u32 slots, bool lasting)
 {
 	node->replica->pipeline.slots = slots;
+	node->replica->pipeline.confined = slots > PAXOS_WINDOW;
 	if (lasting)
 		node->replica->pipeline.goal = ~0u;
 }

@@ -438,17 +438,22 @@ static bool is_different(struct node *node, const struct call *call, u64 slot)
 	       (slot ? slot == used : value->sequence == 1 && is_outlived(node, call, value));
 }
 
-/* Rule 15: a slot since @call in which its value lost to the one in slot @last; 0: none. */
-static u64 losing_slot(struct node *node, const struct call *call, u64 last)
+/* Rule 15: the first slot from @from on in which @call lost to the value in slot @last, or 0. */
+static u64 losing_slot(struct node *node, const struct call *call, u64 from, u64 last)
 {
+	const struct value *value = &node->sim->model.value[call->value - 1];
 	const struct slot_model *at;
 	u64 slot;
 
-	for (slot = call->delivered + 1; slot <= node->delivered; slot++) {
+	for (slot = port_max(from, call->delivered + 1); slot <= node->delivered; slot++) {
 		at = &node->sim->model.slot[slot];
-		if (at->entry.condition && at->entry.condition != last + 1 &&
-		    at->last_value == last &&
-		    model_number(node->sim, &at->entry.value) == call->value)
+		if (at->entry.condition != value->condition || value->condition == last + 1 ||
+		    at->last_value != last)
+			continue;
+		/* A client may have given another value the same id and condition. */
+		if (value->client ? at->entry.id.incarnation == value->client &&
+				    at->entry.id.sequence == value->sequence :
+				    model_number(node->sim, &at->entry.value) == call->value)
 			return slot;
 	}
 	return 0;
@@ -481,13 +486,14 @@ static bool answer_verdict(struct node *node, u64 number, const struct paxos_ans
 		break;
 	case PAXOS_WHY_LOST:
 		fault_did(FAULT_LOSER);
-		true_answer = losing_slot(node, call, answer->slot) && !value->slot;
+		slot = value->client ? value->condition - 1 : 0;
+		true_answer = losing_slot(node, call, slot, answer->slot) && !value->slot;
 		value->refused = answer->why;
 		break;
 	case PAXOS_WHY_UNCERTAIN:
 		fault_did(FAULT_UNCERTAIN);
 		outcome = PAXOS_OUTCOME_STALE;
-		slot = losing_slot(node, call, answer->slot);
+		slot = losing_slot(node, call, 0, answer->slot);
 		true_answer = slot && is_uncertain(&sim->model, value, slot);
 		break;
 	default:
