@@ -290,6 +290,50 @@ static bool prints(const char *text)
 	return strstr(report.text, text);
 }
 
+/* Slot 1 raises the format, 2 widens the window, 3 wins, and 4 loses. */
+static void conditional(void)
+{
+	fresh();
+	for (uint64_t slot = 1; slot <= 4; slot++) {
+		struct paxos_entry *entry = &journal.batch->record[slot - 1].entry;
+
+		add_entry(PAXOS_RECORD_LEARNED, slot, slot <= 2 ? "" : "rival");
+		entry->condition = slot > 2;
+		if (slot > 2)
+			continue;
+		entry->type = PAXOS_ENTRY_FORMAT;
+		entry->id.sequence = PAXOS_LOG_FORMAT_CHECKED;
+		entry->id.nonce = 1;
+	}
+	write_batch();
+}
+
+static void test_history(void)
+{
+	struct paxos_record diverged = { .type = PAXOS_RECORD_DIVERGED, .slot = 3 };
+
+	used();
+	run(true);
+	check(!at("journal.history") && !prints("after"), "an older log format has no history");
+	conditional();
+	run(true);
+	check(comes_to("ok", 0, 0) && prints("\"length\":5,\"after\":0,") &&
+	      counts("journal.history.last_value", 3) && counts("journal.history.widened", 2) &&
+	      counts("journal.history.diverged", 0) && at("journal.history.checksum") &&
+	      !says("journal.history.checksum", "00000000"), "conditions and the history are shown");
+	paxos_batch_append(journal.batch, &diverged);
+	write_batch();
+	run(false);
+	check(comes_to("suspended", 4, 0) && counts("journal.records.diverged", 1) &&
+	      counts("journal.history.diverged", 3), "a node with another history stays stopped");
+	report.as_text = true;
+	run(true);
+	check(prints("5 bytes, after slot 0\n") && prints(": diverged slot 3\n") &&
+	      prints("; last value in slot 3; window widened in slot 2\n") &&
+	      prints("suspended: this log differs from the majority's by slot 3"), "also in the text");
+	report.as_text = false;
+}
+
 static void test_text(void)
 {
 	used();
@@ -620,6 +664,7 @@ int main(void)
 	    pread(file, blank, DEVICE_SIZE, 0) != DEVICE_SIZE)
 		return 1;
 	test_whole();
+	test_history();
 	test_text();
 	test_newer();
 	test_torn();

@@ -67,7 +67,7 @@ CLUSTER = "2d6c1e0a-0000-4000-8000-000000000001"
 KEY_ID = "def2e892"
 KEY = re.compile("none|[0-9a-f]{8}")
 
-RECORDS = ("accepted", "learned", "chosen", "peer", "confirmed", "table")
+RECORDS = ("accepted", "learned", "chosen", "peer", "confirmed", "table", "diverged")
 
 FORMATTED = {"device": re.compile("/dev/vd[a-e]"), "cluster": CLUSTER, "disk": UUID, "node": int,
              "join": bool, "voters": [int], "ring_bytes": int}
@@ -175,6 +175,7 @@ JOURNAL = {
     "records": {kind: int for kind in RECORDS},
     "slots": {"first": int, "last": int, "accepted": int, "learned": int, "chosen": int,
               "delivered": int, "trimmed": int},
+    "history?": {"checksum": str, "last_value": int, "widened": int, "diverged": int},
     "promised": BALLOT, "ballot_used": BALLOT}
 INSPECTED = {
     "device": str, "bytes": int, "in_use": bool, "cluster": CLUSTER, "node": int, "disk": UUID,
@@ -192,7 +193,7 @@ INSPECTED = {
               "reason?": str}}
 RECORD = {"batch": (int, None), "offset": int, "record": RECORDS, "node?": int, "slot?": int,
           "ballot?": BALLOT, "type?": ("noop", "value", "config"), "origin?": int,
-          "length?": int, "faulty?": bool}
+          "length?": int, "after?": int, "faulty?": bool}
 SANDBOX = {"groups": [re.compile("sandbox[12]")], "cluster": UUID,
            "directory": "/var/lib/paxos/sandbox", "gid": 65534}
 REQUEST = {"node": 1, "token": int, "term_ms": int, "challenged": False, "movable": False,

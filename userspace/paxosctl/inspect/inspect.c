@@ -142,6 +142,11 @@ static int inspect(struct inspection *seen, bool records)
 	} while (!code && seen->image.in_use && !sound(seen) && ++looks < LOOKS_MAX);
 	if (code)
 		return code;
+	/* The disk is intact, so the commands that copy or salvage it still accept it. */
+	if (seen->diverged)
+		inspect_outcome(seen, OUTCOME_SUSPENDED,
+				"this log differs from the majority's by slot %llu; keep a copy, because it may have the only record of some values",
+				(unsigned long long)seen->diverged);
 	if (settings.json)
 		print_json(inspect_json(seen));
 	else

@@ -75,6 +75,8 @@ struct inspection {
 	uint64_t slot_first, slot_last;	/* with an entry; 0: none */
 	uint64_t accepted, learned, chosen;	/* newest slot of such a record */
 	uint64_t delivered, trim;
+	uint64_t last_value, widened, history;	/* as in the table; 0 before log format 6 */
+	uint64_t diverged;		/* the node stays stopped for a difference by this slot */
 	struct paxos_hard_state vow;
 	uint64_t next, end;		/* where the journal ends: batch, and device offset */
 	enum paxos_replay_result tail;

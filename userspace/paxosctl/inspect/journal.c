@@ -159,6 +159,8 @@ static void note_record(struct inspection *seen, const struct paxos_batch_view *
 	paxos_super_note(&seen->now, record);
 	if (record->type == PAXOS_RECORD_CHOSEN)
 		seen->chosen = port_max(seen->chosen, record->slot);
+	if (record->type == PAXOS_RECORD_DIVERGED)
+		seen->diverged = record->slot;
 	if (!accepted && record->type != PAXOS_RECORD_LEARNED)
 		return;
 	if (accepted)
@@ -267,6 +269,7 @@ static void judge(struct reading *reading)
 
 static void take_over(struct reading *reading)
 {
+	const struct paxos_table *table = paxos_replica_table(reading->restore.replica);
 	struct inspection *seen = reading->seen;
 	struct paxos_view *view = zeroed(sizeof(*view));
 
@@ -282,6 +285,12 @@ static void take_over(struct reading *reading)
 	seen->vow = reading->restore.hard_state;
 	seen->delivered = view->delivered;
 	seen->trim = view->trim;
+	seen->last_value = table->log_format >= PAXOS_LOG_FORMAT_CHECKED ? table->last_value : 0;
+	seen->widened = table->widened;
+	seen->history = table->history;
+	/* A salvage cancels the record. */
+	if (view->reason_code != PAXOS_REASON_HISTORY_DIFFERS)
+		seen->diverged = 0;
 	seen->next = reading->restore.at.sequence;
 	seen->end = reading->restore.at.offset;
 	free(view);

@@ -2,6 +2,8 @@
 /*
  * What inspect found, as JSON: the contract is in paxosctl-json(5).
  */
+#include <inttypes.h>
+
 #include "../cli/text.h"
 #include "inspect.h"
 
@@ -104,6 +106,17 @@ static json_t *slots_json(const struct inspection *seen)
 	return json;
 }
 
+static json_t *history_json(const struct inspection *seen)
+{
+	json_t *json = json_object();
+
+	json_object_set_new(json, "checksum", json_sprintf("%016" PRIx64, seen->history));
+	put(json, "last_value", seen->last_value);
+	put(json, "widened", seen->widened);
+	put(json, "diverged", seen->diverged);
+	return json;
+}
+
 static json_t *journal_json(const struct inspection *seen)
 {
 	json_t *json = json_object(), *records = json_object();
@@ -117,6 +130,8 @@ static json_t *journal_json(const struct inspection *seen)
 		put(records, word_record(i), seen->records[i]);
 	json_object_set_new(json, "records", records);
 	json_object_set_new(json, "slots", slots_json(seen));
+	if (seen->log_format >= PAXOS_LOG_FORMAT_CHECKED)
+		json_object_set_new(json, "history", history_json(seen));
 	put_ballot(json, "promised", seen->vow.promised);
 	put_ballot(json, "ballot_used", seen->vow.ballot_used);
 	return json;
@@ -261,6 +276,8 @@ void record_json(const struct paxos_batch_view *view, const struct paxos_record 
 	}
 	if (record->entry.value.length)
 		put(json, "length", record->entry.value.length);
+	if (record->entry.condition)
+		put(json, "after", paxos_entry_after(&record->entry));
 	if (entry)
 		json_object_set_new(json, "faulty", json_boolean(record->faulty));
 	print_json(json);

@@ -134,6 +134,16 @@ static void print_tail(const struct inspection *seen)
 	}
 }
 
+static void print_table(const struct inspection *seen)
+{
+	key("history");
+	printf("checksum %016" PRIx64 "; last value in slot %" PRIu64, seen->history,
+	       seen->last_value);
+	if (seen->widened)
+		printf("; window widened in slot %" PRIu64, seen->widened);
+	putchar('\n');
+}
+
 static void print_journal(const struct inspection *seen)
 {
 	char promised[BALLOT_TEXT_MAX], used[BALLOT_TEXT_MAX];
@@ -160,6 +170,8 @@ static void print_journal(const struct inspection *seen)
 		       seen->accepted, seen->learned);
 	printf("chosen through %" PRIu64 ", trimmed through %" PRIu64 "\n", seen->delivered,
 	       seen->trim);
+	if (seen->log_format >= PAXOS_LOG_FORMAT_CHECKED)
+		print_table(seen);
 	print_tail(seen);
 }
 
@@ -369,5 +381,7 @@ void record_print(const struct paxos_batch_view *view, const struct paxos_record
 		       word_entry(record->entry.type), record->entry.id.origin);
 	if (record->entry.value.length)
 		printf(", %u bytes", record->entry.value.length);
+	if (record->entry.condition)
+		printf(", after slot %" PRIu64, (uint64_t)paxos_entry_after(&record->entry));
 	puts(record->faulty ? ", lost" : "");
 }
