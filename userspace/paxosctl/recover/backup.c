@@ -27,7 +27,8 @@ struct backup {
 	struct ipc_status status;
 	const char *path;
 	bool force;		/* a failed barrier is accepted */
-	bool complete;		/* a barrier gave the slot that the copy must reach */
+	uint64_t goal;		/* the slot that the copy must reach */
+	bool complete;		/* a barrier gave that slot */
 	uint64_t first;		/* the node's first slot before that barrier */
 	struct target target;
 	struct inspection from;
@@ -50,13 +51,19 @@ static int read_status(struct backup *backup)
 	return error ? ipc_fail(backup->queued.ipc, error) : EXIT_DONE;
 }
 
+/* Such a node's log may have the only copy of some values, even in its undecided slots. */
+static bool has_diverged(const struct ipc_status *status)
+{
+	return status->reason_code == PAXOS_REASON_HISTORY_DIFFERS;
+}
+
 static int check_kind(const struct ipc_status *status)
 {
 	if (status->locks)
 		return fail(EXIT_REFUSED, "group %s holds only locks, which need no backup",
 			    status->group);
 	for (struct application app = { 0 }; application_next(status, &app);)
-		if (!app.in_log)
+		if (!app.in_log && !has_diverged(status))
 			return fail(EXIT_REFUSED, "the log of group %s lacks the state of %s: use %s",
 				    status->group, app.name, strcmp(app.name, "redis") ?
 				    "paxosctl backup GROUP DIRECTORY FILE" : "paxos-redis backup");
@@ -76,7 +83,7 @@ static int find_goal(struct backup *backup)
 	error = ipc_barrier(barrier.ipc, barrier.group, barrier.timeout_ms);
 	error = queued_await(&barrier, error, &result);
 	backup->complete = !error && !result.error;
-	backup->copy.through = backup->complete ? result.slot : backup->status.durable;
+	backup->goal = backup->complete ? result.slot : backup->status.durable;
 	if (backup->complete || (!error && backup->force))
 		return EXIT_DONE;
 	outer = output_context("other hosts may have newer values, so only --force takes a backup here: ");
@@ -96,7 +103,7 @@ static bool needs_barrier(const struct backup *backup, uint64_t first)
 
 static bool is_sufficient(const struct backup *backup, const struct inspection *seen)
 {
-	return seen->outcome == OUTCOME_OK && seen->delivered >= backup->copy.through &&
+	return seen->outcome == OUTCOME_OK && seen->delivered >= backup->goal &&
 	       !needs_barrier(backup, seen->trim + 1) &&
 	       !memcmp(seen->super->cluster, backup->status.cluster, sizeof(seen->super->cluster));
 }
@@ -143,6 +150,7 @@ static int attempt(struct backup *backup, bool *done)
 	if (code)
 		return code;
 	copy->from = &backup->from;
+	copy->through = has_diverged(&backup->status) ? 0 : backup->goal;
 	copy->ring_size = layout_ring_size(backup->status.disk_used + PAXOS_DEVICE_MIN);
 	copy->to = (struct image) {
 		.path = backup->path, .fd = backup->target.fd,
@@ -172,18 +180,18 @@ static int write_backup(struct backup *backup)
 
 	if (code)
 		return code;
-	step("copy", "copying the log through slot %" PRIu64, copy->through);
+	step("copy", "copying the log through slot %" PRIu64, backup->goal);
 	code = image_open(backup->status.device, &backup->from.image);
 	while (!code && !done) {
 		code = read_status(backup);
 		if (!code && needs_barrier(backup, backup->status.first))
 			code = find_goal(backup);
-		if (!code && backup->status.durable >= copy->through)
+		if (!code && backup->status.durable >= backup->goal)
 			code = attempt(backup, &done);
 		if (!code && !done && queued_is_over(&backup->queued))
 			code = fail(EXIT_UNKNOWN,
 				    "timed out: the journal lacks slot %" PRIu64 ", is damaged, or is trimmed faster than it can be copied; %suse another host",
-				    copy->through,
+				    backup->goal,
 				    backup->status.kernel ? "" : "set a claim, or ");
 		if (!done)
 			usleep(RETRY_MS * 1000);
