@@ -98,7 +98,8 @@ SANITIZE := -O1 -g1 -U_FORTIFY_SOURCE $(sanitizers)
 # A listed source that is missing fails the build, so that a move cannot drop its sanitizers.
 listed = $(foreach name,$1,$(or $(wildcard paxosctl/$(name).c),$(error no source paxosctl/$(name).c)))
 parsers := $(call listed,cli/* disk/super config/conf config/conf_place group/config config/setting \
-	inspect/* recover/salvage recover/survey recover/merge recover/rescue recover/rebuild)
+	inspect/* recover/salvage recover/survey recover/merge recover/rescue recover/rebuild \
+	recover/conditions recover/histories)
 
 build/tool.a: $(filter-out $(library),$(objects))
 build/sanitized.a: $(parsers:paxosctl/%.c=build/san_%.o) $(core:build/%=build/san_%) \

@@ -6,7 +6,7 @@
 #include "core.h"
 
 #define CLUSTER_NODES	4
-#define CLUSTER_SLOTS	1024
+#define CLUSTER_SLOTS	4096
 
 struct node {
 	unsigned int id;
@@ -38,6 +38,9 @@ struct cluster {
 	struct letter *first, **tail;
 };
 
+/* The number of disks so far.  Two clusters that start from the same number are identical. */
+extern uint8_t cluster_disks;
+
 /* Formats and bootstraps @nodes voters.  Each cluster has the same UUID, and its own disk UUIDs. */
 struct cluster *cluster_start(unsigned int nodes, bool parity);
 void cluster_free(struct cluster *cluster);
@@ -48,6 +51,11 @@ struct node *cluster_leader(struct cluster *cluster);
 uint64_t cluster_propose(struct cluster *cluster, struct node *node, const char *text);
 uint64_t cluster_propose_as(struct cluster *cluster, struct node *node, const char *text,
 			    uint64_t client, uint64_t sequence);
+/* The same with a condition.  @client may be 0. */
+uint64_t cluster_propose_after(struct cluster *cluster, struct node *node, const char *text,
+			       uint64_t client, uint64_t sequence, uint64_t after);
+/* Makes the leader widen the log, and returns the slot of that no-op. */
+uint64_t cluster_widen(struct cluster *cluster);
 /* Proposes @text @count times, and @node writes all of them in one batch of up to 1 MiB. */
 uint64_t cluster_propose_large(struct cluster *cluster, struct node *node, const char *text,
 			       unsigned int count);

@@ -320,7 +320,8 @@ static void test_history(void)
 	check(comes_to("ok", 0, 0) && prints("\"length\":5,\"after\":0,") &&
 	      counts("journal.history.last_value", 3) && counts("journal.history.widened", 2) &&
 	      counts("journal.history.diverged", 0) && at("journal.history.checksum") &&
-	      !says("journal.history.checksum", "00000000"), "conditions and the history are shown");
+	      !says("journal.history.checksum", "00000000"),
+	      "conditions and the history are shown");
 	paxos_batch_append(journal.batch, &diverged);
 	write_batch();
 	run(false);
@@ -330,7 +331,8 @@ static void test_history(void)
 	run(true);
 	check(prints("5 bytes, after slot 0\n") && prints(": diverged slot 3\n") &&
 	      prints("; last value in slot 3; window widened in slot 2\n") &&
-	      prints("suspended: this log differs from the majority's by slot 3"), "also in the text");
+	      prints("suspended: this log differs from the majority's by slot 3"),
+	      "also in the text");
 	report.as_text = false;
 }
 

@@ -18,6 +18,7 @@
 #include "cluster.h"
 #include "commands.h"
 #include "disk/layout.h"
+#include "recover/copy.h"
 #include "recover/merge.h"
 #include "recover/rescue.h"
 #include "line.h"
@@ -746,33 +747,36 @@ static void ordered_stream(bool client)
 	tap_ok(delivered == 124567, "a stream keeps its values and their order after a missing slot");
 }
 
-/* Slot 1 is missing, so value 40 cannot be recognized as early.  All 40 values follow it twice. */
+/* Slot 1 is missing, so a window's last value is not recognized as early.  All follow it twice. */
 static void overtaken_stream(void)
 {
+	const unsigned int window = PAXOS_INFLIGHT_WIDE_MAX;
+	unsigned int copies[PAXOS_INFLIGHT_WIDE_MAX] = { 0 }, once = 0;
 	struct paxos_config config = { .members = 1, .member[0] = { .node = 1, .voter = true } };
 	struct rescue *rescue = rescue_new(1ull << 40);
 	static struct paxos_table table;
-	uint64_t sum = 0;
 	u64 first;
 
 	paxos_table_first(&table, &config);
 	table.log_format = PAXOS_LOG_FORMAT;
 	rescue_skip(rescue);
-	for (unsigned int i = 39; i < 120; i++) {
+	for (unsigned int i = window - 1; i < 3 * window; i++) {
 		struct paxos_entry entry = {
 			.type = PAXOS_ENTRY_VALUE,
 			.ordered = true,
 			.id = { .origin = 1, .client = true, .incarnation = 1,
-				.sequence = i % 40 + 1 },
+				.sequence = i % window + 1 },
 		};
 
 		rescue_entry(rescue, &table, &entry);
 		rescue_order(rescue, &table, &entry);
 		if (paxos_table_apply(&table, &entry, &first) == PAXOS_ENTRY_VALUE)
-			sum += 1ull << i % 40;
+			copies[i % window]++;
 	}
+	for (unsigned int i = 0; i < window; i++)
+		once += copies[i] == 1;
 	rescue_free(rescue);
-	tap_ok(sum == (1ull << 40) - 1, "the values that an early one overtakes are kept once");
+	tap_ok(once == window, "the values that an early one overtakes are kept once");
 }
 
 static void single_copies(void)
@@ -1160,6 +1164,361 @@ static void large_batches(void)
 	       "a full journal of large batches fits in a file of the same size");
 }
 
+/* Adds @rounds winners to a counter that ends in slot @last.  A loser follows each of them. */
+static uint64_t count_up(struct node *node, uint64_t last, unsigned int rounds, const char *text)
+{
+	while (rounds--) {
+		uint64_t slot = cluster_propose_after(cluster, node, text, 0, 0, last);
+
+		assert(slot && !cluster_propose_after(cluster, node, "loser", 0, 0, last));
+		last = slot;
+	}
+	return last;
+}
+
+/* Is each slot from @slot through @last delivered as in the old log? */
+static bool same_outcomes(uint64_t slot, uint64_t last)
+{
+	for (; slot <= last; slot++)
+		if (result.missing[slot] ||
+		    result.delivered_as[slot] != cluster->delivered_as[slot])
+			return false;
+	return true;
+}
+
+static void conditional_values(void)
+{
+	static char large[9000];
+	uint64_t slot, last, blind;
+	struct node *node;
+
+	begin(1);
+	node = &cluster->node[1];
+	memset(large, 'v', sizeof(large) - 1);
+	slot = count_up(node, count_up(node, 0, 2, "small"), 1, large);
+	last = count_up(node, slot, 3, "small");
+	blind = cluster->last + 1;
+	assert(!cluster_propose_after(cluster, node, "names a loser", 0, 0, blind - 1));
+	last = count_up(node, last, 3, "small");
+	assert(count_up(node, last, 1, "small"));
+	propose(node, 1, 10);
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0), "conditions are kept");
+	zero(node, node->last_at[slot] + PAXOS_BLOCK_SIZE);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && says("missing: slots %lu to", slot) &&
+	       result.missing[slot + 1] && same_outcomes(slot + 2, last + 2),
+	       "the rival of a corrupt winner does not win, and the counter continues");
+	restore();
+	zero(node, node->last_at[blind - 1]);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && result.missing[blind + 1] &&
+	       same_outcomes(blind + 3, last + 2),
+	       "it also continues after an entry that names a missing no-op");
+}
+
+#define DRAWN_TRIM	10
+#define DRAWN_END	160
+
+/* A random log of rivals and retries, and its merge without some slots. */
+static struct {
+	struct paxos_batch batch;
+	struct paxos_table old;
+	uint32_t number[DRAWN_END + 1];		/* the values; a retry has its original's */
+	uint64_t previous;			/* slot of the value before the last one */
+	uint64_t sequence[3];			/* the last one of each node */
+	bool hole[DRAWN_END + 1];
+	unsigned int holes, winners, dropped, invented, moved;
+	unsigned int listed[2];			/* readable slots: no-ops and values */
+} drawn;
+
+static struct paxos_entry draw_retry(uint64_t slot)
+{
+	uint64_t of = slot - 1 - random() % port_min(slot - DRAWN_TRIM - 1, 4);
+	struct paxos_entry entry = cluster->chosen[of];
+
+	/* A client that missed its result may read on, and repeat the id with a new condition. */
+	if (entry.condition && entry.id.client && cluster->delivered_as[of] == PAXOS_ENTRY_VALUE &&
+	    random() % 2)
+		entry.condition = drawn.old.last_value + 1;
+	return entry;
+}
+
+static struct paxos_entry draw_rival(uint64_t slot, bool mixed)
+{
+	uint64_t client = random() % 2 ? 1 + random() % 3 : 0;
+	uint16_t origin = 1 + random() % 2;
+	struct paxos_entry entry = value_of(origin, client,
+					    client ? paxos_client_newest(&drawn.old, client) + 1 :
+						     ++drawn.sequence[origin]);
+
+	drawn.number[slot] = slot;
+	entry.value = (struct paxos_value) { .data = (u8 *)&drawn.number[slot], .length = 4 };
+	if (drawn.old.log_format >= PAXOS_LOG_FORMAT_CHECKED && (!mixed || random() % 4))
+		entry.condition = 1 + (random() % 3 ? drawn.old.last_value : drawn.previous);
+	return entry;
+}
+
+/* The leader that raises the format may know the last value's slot, or only a later trim point. */
+static struct paxos_entry draw_slot(uint64_t slot, unsigned int seed)
+{
+	struct paxos_entry noop = { .type = PAXOS_ENTRY_NOOP, .id.origin = 1 };
+	bool older = drawn.old.log_format < PAXOS_LOG_FORMAT_CHECKED;
+
+	if (older && !(random() % 6)) {
+		noop.type = PAXOS_ENTRY_FORMAT;
+		noop.id.sequence = PAXOS_LOG_FORMAT_CHECKED;
+		noop.id.incarnation = random() % 2 ? drawn.old.last_value : slot - 1;
+		return noop;
+	}
+	if (slot == DRAWN_TRIM + 1 || (older && seed % 4 == 3) || !(random() % 10))
+		return noop;
+	return random() % 6 ? draw_rival(slot, seed % 3) : draw_retry(slot);
+}
+
+/* The seed also selects a log without its table, or one that begins in format 5, busy or idle. */
+static void draw_log(unsigned int seed)
+{
+	struct paxos_config config = { .members = 2, .member = { { 1, true }, { 2, true } } };
+	static u8 encoded[PAXOS_TABLE_SIZE_MAX];
+	struct paxos_entry table = { .value.data = encoded }, none = { 0 };
+	u64 first;
+
+	srandom(seed);
+	paxos_table_first(&drawn.old, &config);
+	paxos_table_skip(&drawn.old, DRAWN_TRIM, PAXOS_LOG_FORMAT_CHECKED - (seed % 4 >= 2));
+	drawn.old.last_value = 5;
+	drawn.previous = 0;
+	memset(drawn.sequence, 0, sizeof(drawn.sequence));
+	table.value.length = paxos_table_encode(&drawn.old, encoded);
+	if (seed % 4 != 1)
+		paxos_batch_add(&drawn.batch, PAXOS_RECORD_TABLE, DRAWN_TRIM, 0, &table);
+	for (uint64_t slot = DRAWN_TRIM + 1; slot <= DRAWN_END; slot++) {
+		struct paxos_entry entry = draw_slot(slot, seed);
+		uint64_t last = drawn.old.last_value;
+
+		cluster->chosen[slot] = entry;
+		cluster->delivered_as[slot] = paxos_table_apply(&drawn.old, &entry, &first);
+		if (drawn.old.last_value == slot && entry.condition)
+			drawn.previous = last;
+		drawn.hole[slot] = slot < DRAWN_END / 2 &&
+				   !(random() % (slot < 2 * DRAWN_TRIM ? 5 : 15));
+		drawn.holes += drawn.hole[slot];
+		if (!drawn.hole[slot])
+			paxos_batch_add(&drawn.batch, PAXOS_RECORD_LEARNED, slot,
+					paxos_ballot(2, 1), &entry);
+	}
+	paxos_batch_add(&drawn.batch, PAXOS_RECORD_CHOSEN, DRAWN_END, 0, &none);
+}
+
+static int take_table(struct merge_sink *sink, const struct paxos_table *table)
+{
+	(void)sink;
+	result.table = *table;
+	return EXIT_DONE;
+}
+
+static int take_entry(struct merge_sink *sink, uint64_t slot, uint64_t ballot,
+		      const struct paxos_entry *entry)
+{
+	u64 first, last_value = result.table.last_value;
+
+	(void)sink;
+	result.delivered_as[slot] = paxos_table_apply(&result.table, entry, &first);
+	result.missing[slot] = ballot == paxos_ballot(1, 1);
+	drawn.moved += result.missing[slot] && result.table.last_value != last_value;
+	return EXIT_DONE;
+}
+
+/* A value in a missing slot may be delivered by one of its retries instead. */
+static void compare_outcomes(void)
+{
+	bool owed[DRAWN_END + 1] = { 0 };
+
+	for (uint64_t slot = DRAWN_TRIM + 1; slot <= DRAWN_END; slot++) {
+		const u8 *number = cluster->chosen[slot].value.data;
+		bool old = cluster->delivered_as[slot] == PAXOS_ENTRY_VALUE;
+		bool *retry = &owed[number ? *(const uint32_t *)number : 0];
+
+		drawn.winners += old;
+		if (result.missing[slot]) {
+			drawn.listed[old] += !drawn.hole[slot];
+			*retry |= old;
+		} else if (result.delivered_as[slot] != PAXOS_ENTRY_VALUE) {
+			drawn.dropped += old;
+		} else if (!old) {
+			drawn.invented += !*retry;
+			*retry = false;
+		}
+	}
+}
+
+static void drawn_conditions(unsigned int seeds)
+{
+	static _Alignas(8) u8 bytes[PAXOS_BATCH_MAX], blank[PAXOS_BATCH_MAX];
+	struct merge_sink sink = { take_table, take_entry };
+	struct paxos_hard_state hard_state;
+	struct paxos_ring ring;
+	struct survey disk;
+	struct node *node;
+
+	begin(1);
+	forget_result();
+	node = &cluster->node[1];
+	paxos_super_ring(&node->super, &ring);
+	paxos_replica_hard_state(node->replica, &hard_state);
+	hard_state.trim = DRAWN_TRIM;
+	assert(pread(node->fd, blank, sizeof(blank), node->end) == sizeof(blank));
+	for (unsigned int seed = 1; seed <= seeds; seed++) {
+		unsigned int before = drawn.dropped + drawn.invented;
+		struct merge merge = { .disk = &disk, .disks = 1 };
+		u32 crc;
+
+		paxos_batch_start(&drawn.batch, node->fx.batch->sequence);
+		draw_log(seed);
+		memcpy(bytes, blank, sizeof(bytes));
+		paxos_batch_encode(&drawn.batch, &ring, &hard_state, node->end, node->crc, bytes,
+				   &crc);
+		assert(!write_at(node->fd, bytes, sizeof(bytes), node->end));
+		assert(!survey_open(&disk, node->path) && !merge_run(&merge, &sink));
+		assert(result.table.slot == DRAWN_END);
+		survey_close(&disk);
+		free(merge.missing);
+		compare_outcomes();
+		if (drawn.dropped + drawn.invented != before)
+			printf("# seed %u failed\n", seed);
+	}
+	printf("# %u seeds, %u values, %u holes: %u values and %u no-ops listed\n", seeds,
+	       drawn.winners, drawn.holes, drawn.listed[true], drawn.listed[false]);
+	tap_ok(!drawn.dropped, "after missing slots, each winner is delivered or listed");
+	tap_ok(!drawn.invented, "no loser is delivered");
+	tap_ok(!drawn.moved, "a missing slot that raises the format keeps the last value's slot");
+	tap_ok(drawn.listed[true] < drawn.holes && drawn.listed[false] < 2 * drawn.holes,
+	       "a missing slot costs less than one further value on average, and few no-ops");
+}
+
+/* The leader has lost its last batch, so the last slot is kept only if its voters are known. */
+static void wide_log(void)
+{
+	struct node *leader, *follower, *absent;
+	uint64_t narrow, widened, wide, last;
+
+	begin(3);
+	leader = cluster_leader(cluster);
+	follower = after(leader);
+	absent = after(follower);
+	narrow = propose(leader, 2, 10) - 1;
+	widened = cluster_widen(cluster);
+	wide = propose(leader, 3, 10);
+	cluster_run(cluster, 2000);
+	assert(cluster_trim(cluster, follower, wide - 1));
+	assert(cluster_trim(cluster, absent, wide - 1));
+	absent->isolated = true;
+	wide = propose(leader, 2, 10);
+	last = propose(leader, PAXOS_WINDOW + 2, 10);
+	zero(leader, leader->last_at[last]);
+	zero(leader, leader->last_at[narrow]);
+	zero(leader, leader->last_at[wide]);
+	zero(follower, follower->last_at[wide]);
+	tap_ok(!salvage(leader, follower, absent, SKIP) && result.missing[wide] && kept(last),
+	       "in a wide log, a missing slot leaves the voters known for the wide window");
+	restore();
+	zero(leader, leader->last_at[last]);
+	zero(leader, leader->last_at[widened]);
+	tap_ok(!salvage(leader, follower, absent, SKIP) && result.missing[last],
+	       "a table does not confirm the voters if the merged log lacks its widening");
+	restore();
+	absent->isolated = false;
+	cluster_run(cluster, 2000);
+	assert(cluster_remove(cluster, leader, absent->id) && cluster->last > PAXOS_WIDE_WINDOW);
+	propose(leader, 1, 10);
+	tap_ok(!salvage(leader, follower, NULL, "--force") && all_kept_but(0) &&
+	       result.seen.widened == widened, "a wide log is kept, with its change of the voters");
+}
+
+/* Returns a twin of the new cluster.  Each has a value in slot 2, on the same condition or not. */
+static struct cluster *begin_twins(const char *text, uint64_t condition)
+{
+	uint8_t disks = cluster_disks;
+	struct cluster *twin = cluster_start(3, parity);
+
+	cluster_disks = disks;
+	begin(3);
+	assert(cluster_propose_after(cluster, cluster_leader(cluster), "value", 7, 1, 0) == 2);
+	cluster_propose_after(twin, cluster_leader(twin), text, 7, 1, condition);
+	cluster_run(cluster, 2000);
+	cluster_run(twin, 2000);
+	return twin;
+}
+
+static bool examine(const char *path, struct inspection *seen)
+{
+	bool good = !image_open(path, &seen->image) && !inspect_replay(seen, NULL);
+
+	image_close(&seen->image);
+	free(seen->live);
+	seen->live = NULL;
+	return good && seen->outcome == OUTCOME_OK;
+}
+
+static void different_histories(void)
+{
+	struct cluster *twin = begin_twins("value", 1);
+	struct node *one = &cluster->node[1], *other = &twin->node[2];
+
+	tap_ok(salvage(one, other, NULL, SKIP) == EXIT_REFUSED && says("other in slot %lu,", 2),
+	       "entries that differ only in their condition contradict each other");
+	assert(cluster_trim(twin, other, 2));
+	tap_ok(salvage(one, other, NULL, SKIP) == EXIT_REFUSED && says("histories by slot %lu,", 2),
+	       "a disk is not merged with the table of another history");
+	tap_ok(salvage(other, one, NULL, SKIP) == EXIT_REFUSED && says("histories by slot %lu,", 2),
+	       "nor the reverse");
+	assert(cluster_trim(cluster, one, 2));
+	tap_ok(salvage(one, other, NULL, SKIP) == EXIT_REFUSED && says("histories by slot %lu,", 2),
+	       "nor are two such tables");
+	cluster_free(twin);
+}
+
+/* A follower moves to a cluster that has chosen another value in its slot 2. */
+static void diverged_node(void)
+{
+	struct cluster *twin = begin_twins("other", 0);
+	unsigned int id = after(cluster_leader(cluster))->id;
+	struct node *node = &twin->node[id], *image = copy_of(cluster->node[id].fd);
+	static struct inspection seen;
+	static struct node moved;
+	static struct copy copy;
+	struct survey disk;
+	char line[128];
+
+	moved = *node;
+	*node = cluster->node[id];
+	cluster->node[id] = moved;
+	cluster_run(twin, 3000);
+	assert(examine(node->path, &seen) && seen.diverged == 2);
+	tap_ok(salvage(node, &cluster->node[id % 3 + 1], NULL, SKIP) == EXIT_REFUSED &&
+	       strstr(printed, "was stopped because"),
+	       "a diverged disk is not merged with a peer's");
+	tap_ok(!salvage(node, image, NULL, "--force") && all_kept_but(0) && !result.seen.diverged &&
+	       result.seen.history == seen.history,
+	       "with its own image, it gives a node that runs");
+
+	assert(!image_open(node->path, &seen.image));
+	copy = (struct copy) {
+		.from = &seen, .ring_size = PAXOS_RING_MIN,
+		.to = { .path = image->path, .fd = image->fd, .size = PAXOS_DEVICE_MIN },
+	};
+	tap_ok(!copy_prepare(image->fd, seen.super, copy.ring_size) && !copy_journal(&copy) &&
+	       copy.seen.diverged == 2, "a copy of its journal keeps the node stopped");
+	image_close(&seen.image);
+
+	assert(!lseek(target_fd, 0, SEEK_SET) &&
+	       sendfile(target_fd, node->fd, &(off_t) { 0 }, PAXOS_DEVICE_MIN) == PAXOS_DEVICE_MIN);
+	snprintf(line, sizeof(line), "%s --force", target);
+	tap_ok(!run(line) && examine(target, &seen) && !seen.diverged &&
+	       seen.state != PAXOS_STATE_SUSPENDED, "a salvage in place lets it run");
+	tap_ok(!survey_open(&disk, target) && !disk.diverged, "and be merged again");
+	survey_close(&disk);
+	cluster_free(twin);
+}
+
 static void stop(int number)
 {
 	unlink(target);
@@ -1175,6 +1534,12 @@ int main(int argc, char **argv)
 	signal(SIGABRT, stop);
 	snprintf(target, sizeof(target), "/tmp/test_salvage.XXXXXX");
 	target_fd = mkstemp(target);
+	drawn_conditions(40 + seeds);
+	conditional_values();
+	different_histories();
+	diverged_node();
+	wide_log();
+	cluster_disks = 0;	/* the next cases depend on the leaders that these seeds elect */
 	lone_voter();
 	wrapped_ring();
 	stale_entries();

@@ -26,6 +26,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "conditions.h"
+#include "histories.h"
 #include "merge.h"
 #include "../../../include/paxos/lost.h"
 #include "rescue.h"
@@ -37,10 +39,11 @@ struct run {
 	uint64_t commit;		/* the highest commit index on any disk */
 	uint64_t elected;		/* the highest ballot of an entry on any disk */
 	uint64_t doubtful;		/* first slot whose effect on @table is lost; 0: none */
-	uint64_t unsure;		/* first slot that may hide a change of voters; 0: none */
+	uint64_t unsure;		/* first slot whose voters may be unknown; 0: none */
 	struct paxos_table stored;	/* scratch space for a disk's table */
 	bool diverged;			/* a slot so far may differ from the old log */
 	struct rescue *rescue;
+	struct conditions *conditions;
 };
 
 /* The voters of one slot; @count is 0 if they are unknown. */
@@ -60,11 +63,6 @@ enum verdict {
 static struct survey *disks_end(const struct merge *merge)
 {
 	return merge->disk + merge->disks;
-}
-
-static const char *path_of(const struct survey *disk)
-{
-	return disk->seen->image.path;
 }
 
 static bool is_outdated(const struct merge *merge, const struct survey *disk)
@@ -103,12 +101,12 @@ int merge_check_disks(const struct merge *merge)
 		if (memcmp(disk->seen->super->cluster, own->seen->super->cluster, 16))
 			return fail(EXIT_REFUSED,
 				    "%s belongs to another cluster than %s, or only one of them was salvaged: omit it",
-				    path_of(disk), path_of(own));
+				    survey_path(disk), survey_path(own));
 		for (const struct survey *other = own; other < disk; other++)
 			if (shared_members(disk, other) < 0)
 				return fail(EXIT_REFUSED,
 					    "%s and %s belong to different bootstraps of the cluster: omit one",
-					    path_of(other), path_of(disk));
+					    survey_path(other), survey_path(disk));
 	}
 	for (unsigned int round = 1; round < merge->disks; round++)
 		for (unsigned int i = 0; i < merge->disks; i++)
@@ -119,14 +117,14 @@ int merge_check_disks(const struct merge *merge)
 		if (!(linked >> (disk - own) & 1))
 			return fail(EXIT_REFUSED,
 				    "nothing shows that %s holds the same log as %s: omit it",
-				    path_of(disk), path_of(own));
-	return EXIT_DONE;
+				    survey_path(disk), survey_path(own));
+	return histories_check(merge->disk, merge->disks);
 }
 
 static void find_voters(const struct run *run, uint64_t slot, struct voters *voters)
 {
 	const struct paxos_config *config = paxos_table_config(&run->table, slot);
-	bool unknown = run->unsure && slot >= run->unsure + PAXOS_WINDOW;
+	bool unknown = run->unsure && slot >= run->unsure;
 
 	voters->count = 0;
 	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
@@ -336,22 +334,36 @@ static struct paxos_entry placeholder(const struct run *run)
 	    (version > 2 || !run->merge->disk->seen->super->alone)) {
 		entry.type = PAXOS_ENTRY_FORMAT;
 		entry.id.sequence = version;
+		if (version >= PAXOS_LOG_FORMAT_CHECKED)
+			entry.id.incarnation = run->table.last_value;
 	}
 	return entry;
 }
 
 /*
  * Does a disk's table show that the missing slots so far changed no voters?  Each configuration
- * names its predecessor, so the slot of the newest one identifies them all.
+ * names its predecessor, so the slot of the newest one identifies them all.  The window determines
+ * when they take effect.
  */
 static bool is_membership_confirmed(struct run *run)
 {
 	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++)
-		for (uint32_t i = 0; i < disk->tables; i++)
-			if (disk->table[i].slot == run->table.slot &&
-			    survey_read_table(disk, &disk->table[i], &run->stored))
-				return run->stored.newest.slot == run->table.newest.slot;
+		if (survey_table_at(disk, run->table.slot, &run->stored))
+			return run->stored.newest.slot == run->table.newest.slot &&
+			       run->stored.widened == run->table.widened;
 	return false;
+}
+
+/* Changes @entry so that it keeps its old outcome.  Returns false if that is unknown. */
+static bool keep_outcome(struct run *run, struct paxos_entry *entry)
+{
+	enum condition_outcome outcome = conditions_judge(run->conditions, &run->table, entry);
+
+	if (outcome != CONDITION_HELD)
+		return outcome == CONDITION_FAILED;
+	if (paxos_entry_after(entry) != run->table.last_value)
+		entry->condition = 0;
+	return rescue_entry(run->rescue, &run->table, entry);
 }
 
 static int merge_slot(struct run *run, struct merge_sink *sink)
@@ -382,7 +394,7 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 			return fail(EXIT_UNHEALTHY,
 				    "slot %" PRIu64 " could not be read a second time: copy the disks to images, and salvage those",
 				    slot);
-		if (found && (!run->doubtful || rescue_entry(run->rescue, &run->table, &entry)))
+		if (found && (!run->doubtful || keep_outcome(run, &entry)))
 			may_be_config = false;
 		else
 			verdict = VERDICT_MISSING;
@@ -390,17 +402,19 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 	if (verdict == VERDICT_MISSING) {
 		entry = placeholder(run);
 		note_missing(merge, slot, slot);
+		conditions_skip(run->conditions, &run->table);
 		rescue_skip(run->rescue);
 	}
-	if (may_be_config && !run->doubtful)
+	if ((may_be_config || verdict == VERDICT_MISSING) && !run->doubtful)
 		run->doubtful = slot;
 	if (may_be_config && !run->unsure)
-		run->unsure = slot;
+		run->unsure = slot + paxos_table_window(&run->table);
 	run->diverged |= verdict != VERDICT_CHOSEN;
 	if (!run->diverged)
 		merge->identical = slot;
 	rescue_order(run->rescue, &run->table, &entry);
 	paxos_table_apply(&run->table, &entry, &first);
+	conditions_applied(run->conditions, &run->table, &entry);
 	if (run->unsure && is_membership_confirmed(run))
 		run->unsure = 0;
 	if (verdict == VERDICT_MISSING)
@@ -408,20 +422,6 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 	else
 		ballot = best ? best->ballot : merge->promised;
 	return sink ? sink->entry(sink, slot, ballot, &entry) : EXIT_DONE;
-}
-
-/* The table of an empty log with the initial voters in @super, or with its node @alone. */
-static void first_table(struct paxos_table *table, const struct paxos_super *super, bool alone)
-{
-	struct paxos_config config = { 0 };
-
-	for (unsigned int i = 0; i < super->members; i++)
-		if (!alone || super->member[i].node == super->node)
-			config.member[config.members++] = (struct paxos_config_member) {
-				.node = le16_to_cpu(super->member[i].node),
-				.voter = alone || super->member[i].voter,
-			};
-	paxos_table_first(table, &config);
 }
 
 /* Is a table at @slot a better start than one at @other, for a log trimmed through @trim? */
@@ -473,10 +473,10 @@ static int load_table(struct run *run)
 	}
 	merge->table_missing = !from;
 	if (!table)
-		first_table(&run->table, (from ?: merge->disk)->seen->super, !from);
+		survey_first_table(from ?: merge->disk, !from, &run->table);
 	else if (!survey_read_table(from, table, &run->table))
 		return fail(EXIT_UNHEALTHY, "the table on %s could not be read a second time",
-			    path_of(from));
+			    survey_path(from));
 	if (!from) {
 		paxos_table_skip(&run->table, trim, merge->version);
 		run->doubtful = trim + 1;
@@ -490,6 +490,21 @@ static int load_table(struct run *run)
 	return EXIT_DONE;
 }
 
+static void collect_conditions(struct run *run)
+{
+	const struct merge *merge = run->merge;
+
+	run->conditions = conditions_new(&run->table, merge->last, merge->table_missing);
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++) {
+		for (uint64_t slot = run->table.slot + 1; slot <= disk->last; slot++) {
+			const struct survey_entry *at = survey_entry(disk, slot);
+
+			if (at && at->condition && at->condition <= slot)
+				conditions_name(run->conditions, at->condition - 1);
+		}
+	}
+}
+
 static int merge_log(struct run *run, struct merge_sink *sink)
 {
 	struct merge *merge = run->merge;
@@ -501,7 +516,9 @@ static int merge_log(struct run *run, struct merge_sink *sink)
 	if (!code && merge->last - merge->trim > capacity)
 		code = fail(EXIT_REFUSED,
 			    "%s is too far behind slot %" PRIu64 ": salvage the disk that has this slot instead",
-			    path_of(merge->disk), merge->last);
+			    survey_path(merge->disk), merge->last);
+	if (!code)
+		collect_conditions(run);
 	while (!code && run->table.slot < merge->trim)
 		code = merge_slot(run, NULL);
 	if (!code && sink)
@@ -514,14 +531,14 @@ static int merge_log(struct run *run, struct merge_sink *sink)
 		if (is_outdated(merge, disk))
 			return fail(EXIT_REFUSED,
 				    "%s lacks votes and may be an earlier image: use the member's disk or a new image, or omit --latest",
-				    path_of(disk));
+				    survey_path(disk));
 	if (merge->outdated)
 		merge->unconfirmed = 0;
 	own = paxos_config_find(&run->table.newest, merge->disk->node);
 	if (own < 0)
 		return fail(EXIT_REFUSED,
 			    "node %u is not a member in the merged log: salvage another member's disk, with --from %s",
-			    merge->disk->node, path_of(merge->disk));
+			    merge->disk->node, survey_path(merge->disk));
 	merge->incarnation = run->table.dedup[own].incarnation;
 	merge->version = port_max(merge->version, run->table.log_format);
 	merge->end_missing = merge->outdated || is_end_missing(run);
@@ -552,6 +569,7 @@ int merge_run(struct merge *merge, struct merge_sink *sink)
 		merge->version = port_max(merge->version, le32_to_cpu(disk->seen->super->version));
 	}
 	code = merge_log(run, sink);
+	conditions_free(run->conditions);
 	rescue_free(run->rescue);
 	free(run);
 	return code;

@@ -34,7 +34,8 @@
 #define STRANGERS_MAX	(PAXOS_NODES_MAX + PAXOS_REMOVED_MAX)
 /* The filter of log format 1 may be so full that it matches every client id. */
 #define ID_ATTEMPTS	65536
-#define OVERTAKEN_MAX	1024		/* more values than an early one can overtake */
+/* More values than an early one can overtake. */
+#define OVERTAKEN_MAX	(4 * PAXOS_INFLIGHT_WIDE_MAX)
 
 struct client {
 	struct paxos_client state;	/* .used is 0 if the table has never held it */

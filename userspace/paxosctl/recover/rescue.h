@@ -14,8 +14,9 @@ void rescue_free(struct rescue *rescue);
 /* Must be called for each missing slot. */
 void rescue_skip(struct rescue *rescue);
 /*
- * Must be called for each entry after the first missing slot, before @table applies it.  It may
- * change the entry's proposal id.  Returns false if the entry must be reported as missing.
+ * Must be called for each entry after the first missing slot, before @table applies it, unless its
+ * condition fails.  It may change the entry's proposal id.  Returns false if the entry must be
+ * reported as missing.
  */
 bool rescue_entry(struct rescue *rescue, const struct paxos_table *table,
 		  struct paxos_entry *entry);

@@ -74,7 +74,8 @@ static struct survey_position position_of(const struct paxos_batch_view *view, u
 static uint64_t fingerprint(const struct paxos_batch_view *view, u32 index,
 			    const struct paxos_entry *entry)
 {
-	return (uint64_t)paxos_entry_mark(entry) << 32 | le32_to_cpu(view->tags[index].crc);
+	return ((uint64_t)paxos_entry_mark(entry) << 32 | le32_to_cpu(view->tags[index].crc)) ^
+	       paxos_mix(entry->condition);
 }
 
 static struct survey_entry *place_of(const struct survey *disk, uint64_t slot)
@@ -137,6 +138,7 @@ static void note_entry(struct survey *disk, u32 index, const struct paxos_record
 			return;
 		*at = (struct survey_entry) {
 			.slot = record->slot, .fingerprint = print, .type = record->entry.type,
+			.condition = record->entry.condition,
 		};
 	}
 	if (record->ballot >= at->ballot) {
@@ -223,6 +225,9 @@ static void note_batch(struct survey *disk)
 			note_table(disk, i, &record);
 		else if (type == PAXOS_RECORD_PEER)
 			note_member(disk, record.slot, record.disk);
+		else if (type == PAXOS_RECORD_DIVERGED &&
+			 record.slot >= le64_to_cpu(disk->seen->super->alone))
+			disk->diverged = record.slot;
 	}
 	note_trim(disk, view->hard_state.trim);
 }
@@ -480,4 +485,26 @@ bool survey_read_table(struct survey *disk, const struct survey_table *at,
 	return read_record(disk, &at->copy, &record) &&
 	       paxos_table_decode(table, record.entry.value.data, record.entry.value.length) &&
 	       table->slot == at->slot;
+}
+
+bool survey_table_at(struct survey *disk, uint64_t slot, struct paxos_table *table)
+{
+	for (uint32_t i = 0; i < disk->tables; i++)
+		if (disk->table[i].slot == slot && survey_read_table(disk, &disk->table[i], table))
+			return true;
+	return false;
+}
+
+void survey_first_table(const struct survey *disk, bool alone, struct paxos_table *table)
+{
+	const struct paxos_super *super = disk->seen->super;
+	struct paxos_config config = { 0 };
+
+	for (unsigned int i = 0; i < super->members; i++)
+		if (!alone || super->member[i].node == super->node)
+			config.member[config.members++] = (struct paxos_config_member) {
+				.node = le16_to_cpu(super->member[i].node),
+				.voter = alone || super->member[i].voter,
+			};
+	paxos_table_first(table, &config);
 }

@@ -18,7 +18,8 @@ struct survey_position {
 struct survey_entry {
 	uint64_t slot;
 	uint64_t ballot;
-	uint64_t fingerprint;	/* of the proposal id and the value, even if the value is lost */
+	uint64_t fingerprint;	/* of the whole entry, even if its value is lost */
+	uint64_t condition;	/* as in struct paxos_entry */
 	struct survey_position copy;
 	uint32_t gaps;		/* number of gaps before the record */
 	uint8_t type;		/* enum paxos_entry_type */
@@ -51,6 +52,7 @@ struct survey {
 
 	uint64_t trim, commit, promised;
 	uint64_t last;			/* highest slot with an entry */
+	uint64_t diverged;		/* slot of a DIVERGED record that is in effect; 0: none */
 	uint64_t elected;		/* highest ballot of an entry */
 	struct survey_entry *entry;	/* by slot modulo @capacity */
 	uint64_t capacity;
@@ -78,6 +80,11 @@ int survey_open(struct survey *disk, const char *path);
 int survey_peek(struct survey *disk, const char *path);
 void survey_close(struct survey *disk);
 
+static inline const char *survey_path(const struct survey *disk)
+{
+	return disk->seen->image.path;
+}
+
 /* NULL if the disk has no readable entry for @slot. */
 const struct survey_entry *survey_entry(const struct survey *disk, uint64_t slot);
 /* The highest ballot of a vote in @slot that may be lost or trimmed; 0: there is none. */
@@ -88,5 +95,9 @@ bool survey_read_entry(struct survey *disk, const struct survey_entry *at,
 		       struct paxos_entry *entry);
 bool survey_read_table(struct survey *disk, const struct survey_table *at,
 		       struct paxos_table *table);
+/* Reads the disk's table for @slot.  Returns false if it has none. */
+bool survey_table_at(struct survey *disk, uint64_t slot, struct paxos_table *table);
+/* The table of an empty log with the disk's initial voters, or with its node @alone. */
+void survey_first_table(const struct survey *disk, bool alone, struct paxos_table *table);
 
 #endif
