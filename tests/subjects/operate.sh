@@ -18,6 +18,8 @@ part release setup 60 - "Host names under glibc's and systemd's resolvers, and t
 	with_resolvers in_guest stock full 900 enroll-setup --virtual-time
 part release upkeep 200 - "key rotate, resize, backup and recover under load, and killed at each step." \
 	in_guest stock lab 1800 upkeep "${with_ext4[@]}" --memory 1536
+part release diverged 30 - "backup, resize and recover on a node whose history differs from the majority's." \
+	in_guest stock full 900 diverged "${with_ext4[@]}"
 part release growth 110 - "resize stops a node only briefly and wastes no space; a restore formats little." \
 	in_guest stock lab 1800 growth "${with_ext4[@]}" --memory 2560
 part release growth-released 70 history "The same on the previous release's module, with less added space." \
