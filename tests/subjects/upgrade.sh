@@ -18,6 +18,8 @@ part ci mixed 30 history "Groups that mix the previous release with this one com
 	beside_releases mixed
 part ci samples 80 - "Stored data of every release opens whole, and can be used." \
 	with_module stock tests/system/upgrade/open-samples --all
+part release finalize 60 history "Finalizing under load and after trims; the released paxosctl on a wide log." \
+	beside_releases finalize
 part release refused 25 history "A host of 0.6.0 is refused with advice, and works after its upgrade." \
 	beside_releases refused
 part release hosts 300 history "A rolling upgrade under load, a rollback and a finalization on three guests." \
@@ -58,6 +60,7 @@ copy_releases() { # selftest file, output directory
 	module=$(tests/lab/released "$previous" module) && tools=$(tests/lab/released "$previous" tools) &&
 		mkdir "$2/bin" && rename_into paxoz "$module/paxos.ko" "$2/previous.ko" &&
 		rename_into paxoz "$tools/paxosctl/paxosctl" "$2/bin/ctl-previous" || return
+	[ "$1" != finalize ] || cp "$tools/paxosctl/paxosctl" "$2/bin/ctl-released" || return
 	[ "$1" != refused ] || {
 		module=$(tests/lab/released 0.6.0 module) &&
 			rename_into paxoy "$module/paxos.ko" "$2/refused.ko" &&

@@ -190,10 +190,13 @@ static void one_log(uint64_t format_slot, const char *what)
 /* From here on the released one must not go on. */
 static void newer_rules(void)
 {
-	struct entry entry = format_entry(today->format);
+	struct entry entry = format_entry(today->format), conditional = client_entry(1, 1);
 	static uint8_t table[TABLE_MAX];
 	uint64_t first;
 
+	conditional.head.flags |= PAXOS_ENTRY_CONDITIONAL;
+	ok(!released->apply(&conditional, conditional.length, &first),
+	   "the released core rejects a conditional entry");
 	ok(!released->apply(&entry, entry.length, &first),
 	   "the released core rejects the entry that raises the log format");
 	ok(today->apply(&entry, entry.length, &first) == PAXOS_ENTRY_NOOP,

@@ -17,13 +17,31 @@ commits_under_each_leader() {
 
 # Without the feature bits in its HELLOs, a peer would get no window and no reports.
 understands_peers() { # host
-	px "$1" -j status kv >/tmp/status && is 0 count_of "$1" malformed && is 0 count_of "$1" broken &&
+	px "$1" -j status kv | sed 's/.*"peers"://' >/tmp/status &&
+		is 0 count_of "$1" malformed && is 0 count_of "$1" broken &&
 		is 2 eval "grep -o '\"window\":[1-9]' /tmp/status | wc -l" && px "$1" wait kv safe-to-stop
 }
 
 upgrades_and_returns() {
 	switch 2 new && values 2 20 && switch 1 new && values 1 20 && switch 3 previous &&
 		values 3 20 && switch 1 previous && switch 2 previous && values 2 20 && agree
+}
+
+# The new host has led, and must not have raised the format by itself.
+keeps_released_format() {
+	is "$(field 1 log_format_max)" field 3 log_format || return
+	[ "$(field 1 log_format)" = "$(field 3 log_format_max)" ] ||
+		refuses 2 "runs an older module" px 3 upgrade finalize kv
+}
+
+finalizes() {
+	local old_format
+	old_format=$(field 1 log_format) && switch 1 new && switch 2 new && switch 3 new &&
+		is "$old_format" field 1 log_format && px 2 upgrade finalize kv &&
+		px 1 propose kv next --after "$(px 3 -b propose kv last)" || return
+	[ "$old_format" != "$(field 3 log_format)" ] || return 0
+	stop_node 3 && use previous 3 && refuses 2 version start_node 3 3 && use new 3 &&
+		start_node 3 3 && px 3 -t 60 wait kv ready && agree
 }
 
 for option in "$default_security" --insecure; do
@@ -34,7 +52,9 @@ for option in "$default_security" --insecure; do
 	ok "large values commit at 5% loss under each leader" commits_under_each_leader
 	ok "the old hosts understand the new one" understands_peers 1
 	ok "the new host understands the old ones" understands_peers 3
+	ok "the log has the previous release's format" keeps_released_format
 	ok "the hosts are upgraded, and all return" upgrades_and_returns
 done
+ok "after finalizing, the previous release refuses a disk of a newer format" finalizes
 begin "end of mixed"
 ok "no kernel warning" no_warning

@@ -414,15 +414,25 @@ write_sample() { # release kind
 	no_warning && tar -c . | gzip -1 >/tmp/sample.tar.gz
 }
 
-open_sample() { # name
-	clean_host && tar -xf "/samples/$1.tar" -C /tmp/sample && run_kind opens "${1#*/}"
+# Every member must be reachable, and the learner of a lock group is gone.
+finalizes() { # kind
+	local node=1
+	[ "$1" != tie-breaker ] || node=2
+	[ "$1" != locks ] || paxosctl member remove kv 2 || return
+	is "$newest_format" json_value log_format "$(paxosctl -j upgrade finalize "${groups[node]}")"
 }
 
-open_samples() { # name...
-	local name
+open_sample() { # name
+	clean_host && tar -xf "/samples/$1.tar" -C /tmp/sample && run_kind opens "${1#*/}" &&
+		finalizes "${1#*/}"
+}
+
+open_samples() { # newest log format, name...
+	local name newest_format=$1
+	shift
 	set_up || return
 	for name; do
-		ok "the sample $name opens whole, and can be used" open_sample "$name"
+		ok "the sample $name opens whole, and can be used and finalized" open_sample "$name"
 	done
 	ok "no kernel warning" no_warning
 	finish
