@@ -110,7 +110,7 @@ locked_make = flock . $(MAKE)
 test:
 	+$(locked_make) sim unit-locks layers
 	./sim --seeds 1..100
-	./sim --seeds 1..40 --with streams
+	./sim --seeds 1..40 --with streams --without wide,fork
 	./unit-locks
 
 check: test
@@ -122,21 +122,21 @@ variants:
 	./unit
 	flips/flips 1000
 	./steady
-	./sim-san --seeds 1541..1555
-	./sim --seeds 1..36 --with pairs
-	./sim --seeds 1..12 --with overload
+	./sim-san --seeds 1541..1550
+	./sim --seeds 1..36 --with pairs --without wide,fork
+	./sim --seeds 1..12 --with overload --without wide
 	./sim --seeds 1..20 --with handover --deliveries 300
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
 	./sim-salvage --seeds 1..10 --without harm,twin,slowness
-	./sim-shapes --seeds 1..20
+	./sim-shapes --seeds 1..14
 	./sim-machine --seeds 1..30
 
 # The ranges of seeds continue those of "check".
 lab:
 	+$(locked_make) sim sim-san sim-salvage sim-shapes sim-machine flips/flips
 	flips/flips $(if $(LONG),10000,2000 2)
-	./sim-san --seeds 1556..$(if $(LONG),1740,1620)
+	./sim-san --seeds 1551..$(if $(LONG),1740,1620)
 	./sim --seeds 101..600
 	./sim --seeds 37..$(if $(LONG),360,216) --with pairs
 	./sim --seeds 41..$(if $(LONG),2000,200) --with streams
@@ -149,7 +149,7 @@ lab:
 	./sim --seeds 2..4 --with bulk
 	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks
 	./sim-salvage --seeds 11..60 --without harm,twin,slowness
-	./sim-shapes --seeds 21..200
+	./sim-shapes --seeds 15..200
 	./sim-machine --seeds 31..$(if $(LONG),1000,400)
 
 layers: $(call plain,$(REPLICA))

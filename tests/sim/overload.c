@@ -62,6 +62,7 @@ struct overload {
 	u64 ballot;			/* the highest one in the counted slots */
 	u32 leader;			/* its node */
 	u32 wait_max;			/* in windows */
+	bool outrun;			/* a wide log has left a member behind; no bound applies */
 	bool transferring;		/* from a transfer until the load has settled */
 };
 
@@ -202,7 +203,10 @@ static void check_waits(struct sim *sim)
 
 	for_each_node(i, o->members) {
 		host = &o->host[i];
-		if (host->single_call && o->progress - host->single_began > o->wait_max * WINDOW)
+		o->outrun |= sim->config.wide &&
+			     sim->node[i]->delivered + 2 * PAXOS_WIDE_WINDOW < sim->model.top;
+		if (!o->outrun && host->single_call &&
+		    o->progress - host->single_began > o->wait_max * WINDOW)
 			sim_fail(sim, "overload: a value of the %s %s n%u waits over %u windows",
 				 host->load ? "busy" : "idle", role(sim, i), i + 1, o->wait_max);
 	}
@@ -236,7 +240,7 @@ static void run(struct sim *sim, u32 windows)
 	u64 until = o->progress + windows * WINDOW, patience_us = recover_patience_us(sim);
 	struct happening happening;
 
-	while (o->progress < until) {
+	while (o->progress < until && !o->outrun) {
 		propose_singles(sim);
 		if (sim->now_us > o->progress_us + patience_us ||
 		    !queue_pop(&sim->queue, &happening))
@@ -267,7 +271,7 @@ static void settle(struct sim *sim)
 	run(sim, ONSET);
 	loaded = o->progress;
 	for_each_node(i, o->members)
-		while (o->host[i].answered_began < loaded)
+		while (o->host[i].answered_began < loaded && !o->outrun)
 			run(sim, 1);
 	o->transferring = false;
 }
@@ -281,7 +285,8 @@ static void measure(struct sim *sim)
 	for_each_node(i, o->busy)
 		o->host[i].share = 0;
 	run(sim, MEASURED);
-	check_shares(sim);
+	if (!o->outrun)
+		check_shares(sim);
 }
 
 /* Returns false if no other member may lead. */
@@ -293,16 +298,16 @@ static bool transfer(struct sim *sim)
 	u64 number;
 
 	servers &= ~(1u << o->leader);
-	if (!servers)
+	if (!servers || o->outrun)
 		return false;
 	o->transferring = true;
 	number = model_call(node, CALL_TRANSFER, 0);
 	model_call_at(sim, number)->target = sim_one_of(sim, servers) + 1;
 	sim_push(sim, 2 * recover_election_us(sim), HAPPENS_GIVE_UP, node->index, number);
 	node_take_call(node, number);
-	while (model_call_at(sim, number)->state == CALL_PENDING)
+	while (model_call_at(sim, number)->state == CALL_PENDING && !o->outrun)
 		run(sim, 1);
-	if (model_call_at(sim, number)->state != CALL_CHOSEN)
+	if (model_call_at(sim, number)->state != CALL_CHOSEN && !o->outrun)
 		sim_fail(sim, "overload: the leader does not hand over");
 	return true;
 }

@@ -443,6 +443,7 @@ static u64 losing_slot(struct node *node, const struct call *call, u64 from, u64
 {
 	const struct value *value = &node->sim->model.value[call->value - 1];
 	const struct slot_model *at;
+	bool same;
 	u64 slot;
 
 	for (slot = port_max(from, call->delivered + 1); slot <= node->delivered; slot++) {
@@ -451,9 +452,10 @@ static u64 losing_slot(struct node *node, const struct call *call, u64 from, u64
 		    at->last_value != last)
 			continue;
 		/* A client may have given another value the same id and condition. */
-		if (value->client ? at->entry.id.incarnation == value->client &&
-				    at->entry.id.sequence == value->sequence :
-				    model_number(node->sim, &at->entry.value) == call->value)
+		same = value->client ? at->entry.id.incarnation == value->client &&
+				       at->entry.id.sequence == value->sequence :
+				       model_number(node->sim, &at->entry.value) == call->value;
+		if (same)
 			return slot;
 	}
 	return 0;
