@@ -34,6 +34,8 @@ struct propose {
 	uint64_t chosen;
 	uint64_t first_slot;
 	uint64_t last_slot;
+	uint64_t ballot;	/* of the last row; formatting it for each row would be slow */
+	char ballot_text[BALLOT_TEXT_MAX];
 	uint64_t prefix;	/* the values through this line are known to be chosen */
 	uint64_t possible;	/* none after this one can be chosen */
 	struct flight failed;	/* the first that was not chosen */
@@ -88,9 +90,11 @@ static void print_failed_row(struct propose *propose, const struct flight *fligh
 
 static void print_row(struct propose *propose, const struct flight *flight)
 {
-	char ballot[BALLOT_TEXT_MAX];
+	char *ballot = propose->ballot_text;
 
-	text_ballot(flight->ballot, ballot);
+	if (!ballot[0] || flight->ballot != propose->ballot)
+		text_ballot(flight->ballot, ballot);
+	propose->ballot = flight->ballot;
 	if (settings.json) {
 		json_t *json = json_pack("{s:I,s:s,s:I}", "slot", (json_int_t)flight->slot,
 					 "ballot", ballot,
@@ -143,6 +147,8 @@ static void on_done(void *context, const struct flight *flight)
 		propose->first_slot = flight->slot;
 	if (propose->rows)
 		print_row(propose, flight);
+	if (!propose->progress.active)
+		return;
 	snprintf(note, sizeof(note), "%" PRIu64 " chosen, %" PRIu64 "/s", propose->chosen,
 		 rate(propose));
 	progress_update(&propose->progress, propose->input.consumed, note);
