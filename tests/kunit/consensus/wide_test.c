@@ -147,6 +147,33 @@ static void the_leader_gets_only_its_part_of_a_wide_pipeline(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_replica_pipeline(r), PAXOS_WIDE_WINDOW / 8 + PAXOS_SHARED / 3);
 }
 
+static void a_steady_rate_needs_two_rounds(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	struct paxos_replica *r = replica(lab, A);
+	u32 round;
+
+	widen(lab);
+	for (round = 0; round < 4; round++) {
+		r->pipeline.slots = 0;
+		saturate(lab, A, 10, 10, 1);
+	}
+	KUNIT_EXPECT_LT(test, PAXOS_WINDOW, r->pipeline.slots);
+	KUNIT_EXPECT_LE(test, r->pipeline.slots, 2 * PAXOS_WINDOW);
+}
+
+static void a_lagging_member_keeps_the_log_narrow(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	struct paxos_replica *r = replica(lab, A);
+
+	lab->cut[A] = paxos_bit(C);
+	saturate(lab, A, 0, 1, 2);
+	r->pace.commit[0] = r->commit;
+	saturate(lab, A, 10, 10, 2);
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, A)->wide);
+}
+
 static void an_older_format_stays_narrow(struct kunit *test)
 {
 	struct lab *lab = lab_start_format(test, PAXOS_LOG_FORMAT_CHECKED - 1);
@@ -294,6 +321,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_write_as_long_as_the_round_trip_counts),
 	KUNIT_CASE(a_distant_follower_with_few_values_keeps_the_log_narrow),
 	KUNIT_CASE(the_leader_gets_only_its_part_of_a_wide_pipeline),
+	KUNIT_CASE(a_steady_rate_needs_two_rounds),
+	KUNIT_CASE(a_lagging_member_keeps_the_log_narrow),
 	KUNIT_CASE(an_older_format_stays_narrow),
 	KUNIT_CASE(the_pipeline_limits_a_wide_log),
 	KUNIT_CASE(wide_flights_need_journal_space),
