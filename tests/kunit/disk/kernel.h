@@ -50,6 +50,7 @@ extern struct task_struct {
 #define __get_free_page(gfp)		(!(only_reserves_are_left() && ((gfp) & __GFP_NOMEMALLOC)))
 #define free_page(page)			((void)(page))
 #define kcalloc(count, size, gfp)	(allocations_fail ? NULL : calloc(count, size))
+#define kzalloc(size, gfp)		calloc(1, size)
 #define kvmalloc(size, gfp)		malloc(size)
 #define kvzalloc(size, gfp)		calloc(1, size)
 #define kvcalloc(count, size, gfp)	calloc(count, size)
@@ -59,6 +60,7 @@ extern struct task_struct {
 #define kvfree(memory)			free((void *)(memory))
 #define memalloc_noio_save()		0
 #define memalloc_noio_restore(flags)	((void)(flags))
+#define swap(a, b)			({ typeof(a) old_ = (a); (a) = (b); (b) = old_; })
 #define ERR_PTR(error)			((void *)(long)(error))
 #define container_of(at, type, member)	((type *)((char *)(at) - offsetof(type, member)))
 

@@ -137,12 +137,47 @@ static void low_memory_refuses_only_disk_reads(struct kunit *test)
 	current->flags = 0;
 }
 
+/* Deliver no-ops that have no durable record.  The ballot of each is its slot. */
+static void deliver_through(struct paxos_log *log, u64 last)
+{
+	struct paxos_chosen chosen = { .type = PAXOS_ENTRY_NOOP };
+
+	for (chosen.slot = paxos_log_delivered(log) + 1; chosen.slot <= last; chosen.slot++) {
+		chosen.ballot = chosen.slot;
+		paxos_log_deliver(log, &chosen, 1);
+	}
+}
+
+static void a_grown_log_keeps_its_slots_and_holds_more(struct kunit *test)
+{
+	const u64 first = 3 * PAXOS_LOG_MEMORY, last = first + 7 * PAXOS_LOG_MEMORY;
+	struct paxos_chosen chosen;
+	struct paxos_log *log;
+	u64 slot;
+
+	lab_start(test, 3, paxos_bit(A));
+	log = disks[A].log;
+	/* These slots wrap around in the small ring, but not in the large one. */
+	paxos_log_skip(log, first - 1);
+	deliver_through(log, first + 2 * PAXOS_LOG_MEMORY);
+	allocations_fail = true;
+	KUNIT_EXPECT_EQ(test, paxos_log_grow(log), -ENOMEM);
+	allocations_fail = false;
+	KUNIT_ASSERT_EQ(test, paxos_log_grow(log), 0);
+	deliver_through(log, last);
+	for (slot = first; slot <= last; slot++) {
+		KUNIT_ASSERT_EQ(test, paxos_log_read(log, slot, false, &chosen), 0);
+		KUNIT_ASSERT_EQ(test, chosen.ballot, slot);
+	}
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(failed_allocations_are_retried),
 	KUNIT_CASE(idle_memory_is_freed),
 	KUNIT_CASE(storage_allocates_in_advance),
 	KUNIT_CASE(storage_takes_no_reserves_in_advance),
 	KUNIT_CASE(low_memory_refuses_only_disk_reads),
+	KUNIT_CASE(a_grown_log_keeps_its_slots_and_holds_more),
 	{}
 };
 

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 
 #include "disk.h"
+#include "../../../kmod/container.h"
 #include "../../../kmod/extack.h"
 
 struct disk disks[NODES_MAX];
@@ -14,6 +15,16 @@ struct task_struct the_task;
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 {
 	return paxos_buf_new(length);
+}
+
+void *paxos_kvmalloc(size_t size, gfp_t gfp)
+{
+	return allocations_fail ? NULL : malloc(size);
+}
+
+gfp_t paxos_container_current_gfp(void)
+{
+	return 0;
 }
 
 void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us)
