@@ -142,6 +142,7 @@ check_plans() {
 
 # run_part NAME: run the part, and record its log and its counts.  A part that exits with an
 # error without reporting a failed test, or reports no test at all, counts as one failure.
+# A failure in any kind of run discards all recorded passes of the part.
 run_part() {
 	local name=$1 log=$results/$1/log began=$SECONDS status passed failed skipped cpu unmet record
 	record=$(pass_file "$name")
@@ -163,9 +164,10 @@ run_part() {
 	failed=$(grep -acE '^ *not ok\b' "$log")
 	((failed > 0 || (status == 0 && passed + skipped > 0))) || failed=1
 	echo "$passed $failed $skipped $((SECONDS - began)) $cpu" >"$results/$name/counts"
-	if [[ -n $record && $(pass_file "$name") = "$record" ]]; then
-		rm -f "$record"
-		((failed > 0 || passed == 0)) || record_pass "$name" "$record"
+	if ((failed > 0)); then
+		rm -f "$cache"/passed*/*/"$name"
+	elif [[ $skipped = 0 && -n $record && $(pass_file "$name") = "$record" ]]; then
+		record_pass "$name" "$record"
 	fi
 	{
 		flock 9
