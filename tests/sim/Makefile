@@ -20,8 +20,8 @@ SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
 MACHINE := $(addprefix kmod/machine/,sm updates checkpoints space)
 KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../kunit/*/*_test.c))) \
 	 $(addprefix tests/kunit/,fixture script archive user/main)
-SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/recover/,survey merge rescue) \
-	   userspace/paxosctl/inspect/reader
+SALVAGE := tests/sim/salvage/salvage userspace/paxosctl/inspect/reader \
+	   $(addprefix userspace/paxosctl/recover/,survey merge rescue conditions histories)
 SHAPES := $(addprefix tests/sim/shapes/,run trims)
 DRIVER := tests/sim/machine/driver $(MACHINE)
 MACHINE_SIM := $(addprefix tests/sim/machine/,application run) $(DRIVER)
