@@ -28,7 +28,8 @@ bool paxos_replica_grow(struct paxos_replica *r)
 			wide->slot[r->slot[i].slot % PAXOS_WIDE_SLOTS] = r->slot[i];
 	for (i = 0; i < PAXOS_DEDUP_WINDOW; i++)
 		if (own[i].entry.type)
-			wide->outstanding[own[i].entry.id.sequence % PAXOS_WIDE_DEDUP_WINDOW] = own[i];
+			wide->outstanding[own[i].entry.id.sequence % PAXOS_WIDE_DEDUP_WINDOW] =
+				own[i];
 	memcpy(wide->clients, r->pending.clients.element, sizeof(r->pending.clients.element));
 	memcpy(wide->promised, r->acceptor.promise.item, sizeof(r->acceptor.promise.item));
 	memcpy(wide->queued, r->turns.element, sizeof(r->turns.element));

@@ -45,7 +45,9 @@ void paxos_answer_lost(const struct paxos_replica *r, struct paxos_effects *fx, 
 		       const struct paxos_entry *entry)
 {
 	struct paxos_answer a = {
-		.outcome = PAXOS_OUTCOME_REFUSED, .why = PAXOS_WHY_LOST, .slot = r->table.last_value,
+		.outcome = PAXOS_OUTCOME_REFUSED,
+		.why = PAXOS_WHY_LOST,
+		.slot = r->table.last_value,
 	};
 	u64 after = paxos_entry_after(entry);
 

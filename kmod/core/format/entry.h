@@ -37,7 +37,9 @@ struct paxos_value {
 /* The nonzero checksum of @value, which may be lost (rule 14). */
 static inline u32 paxos_value_checksum(const struct paxos_value *value)
 {
-	return (value->crc || !value->data ? value->crc : port_crc(value->data, value->length)) ?: 1;
+	if (value->crc || !value->data)
+		return value->crc ?: 1;
+	return port_crc(value->data, value->length) ?: 1;
 }
 
 /*

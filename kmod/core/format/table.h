@@ -98,7 +98,7 @@ struct paxos_table {
 	u8 seed[16];			/* seed of the log's identity (membership/identity.c) */
 	u64 widened;			/* slot of the no-op that widened the window; 0: none */
 	u64 history;			/* checksum of the delivered entries (rule 16) */
-	/* Slot of the last value; 0: none.  Before format 6, a local upper bound and not encoded. */
+	/* Slot of the last value; 0: none.  Before format 6, an upper bound that is not stored. */
 	u64 last_value;
 	struct paxos_config older;	/* governs until @newest takes effect */
 	struct paxos_config newest;	/* .members is 0 while this node is joining */

@@ -2,7 +2,7 @@
 /*
  * The ring of slots in memory, and the journal records for changes to them.
  *
- * The ring covers paxos_ahead() slots above the last delivered slot and PAXOS_BEHIND slots up to it.
+ * The ring covers paxos_ahead() slots above the last delivered slot and PAXOS_BEHIND up to it.
  * An element is reused only when its old slot is delivered and that slot's record is durable.
  * After that, the old slot can be read only from the journal.
  *

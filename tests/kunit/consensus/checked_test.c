@@ -32,7 +32,9 @@ static struct paxos_event in_order(u64 sequence)
 
 static struct paxos_event after(u64 slot, u64 client)
 {
-	return (struct paxos_event) { .client = client, .sequence = !!client, .condition = slot + 1 };
+	return (struct paxos_event) {
+		.client = client, .sequence = !!client, .condition = slot + 1,
+	};
 }
 
 static struct paxos_answer answer_to(struct lab *lab, u8 node, u64 cookie)
@@ -57,9 +59,10 @@ static u64 append(struct lab *lab, u8 node, const char *text, struct paxos_event
 
 #define expect_failure(lab, result, reason, at) do {					\
 	struct paxos_answer answer_ = (result);						\
+	struct kunit *test_ = (lab)->test;						\
 											\
-	KUNIT_EXPECT_EQ((lab)->test, answer_.why, (reason));				\
-	KUNIT_EXPECT_EQ((lab)->test, answer_.slot, (u64)(at));				\
+	KUNIT_EXPECT_EQ(test_, answer_.why, (reason));					\
+	KUNIT_EXPECT_EQ(test_, answer_.slot, (u64)(at));				\
 } while (0)
 
 /* @node continues from the encoded table, without the slots through its commit index. */
@@ -90,8 +93,10 @@ static void a_retry_must_have_the_same_value(struct kunit *test)
 static void only_one_of_the_rivals_with_one_id_wins(struct kunit *test)
 {
 	struct lab *lab = lab_start_led(test);
-	u64 a = submit(lab, A, "a", numbered(CLIENT, 1)), d = submit(lab, A, "d", numbered(CLIENT, 1));
-	u64 b = submit(lab, B, "b", numbered(CLIENT, 1)), c = submit(lab, C, "a", numbered(CLIENT, 1));
+	u64 a = submit(lab, A, "a", numbered(CLIENT, 1));
+	u64 d = submit(lab, A, "d", numbered(CLIENT, 1));
+	u64 b = submit(lab, B, "b", numbered(CLIENT, 1));
+	u64 c = submit(lab, C, "a", numbered(CLIENT, 1));
 	struct paxos_answer won = answer_to(lab, A, a);
 
 	KUNIT_EXPECT_STREQ(test, log_text(lab, A, won.slot), "a");
@@ -178,7 +183,8 @@ static void a_lost_value_keeps_its_checksum(struct kunit *test)
 	KUNIT_ASSERT_TRUE(test, lab_rot(lab, C, slot));
 	lab_restart(lab, C);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, slot), "?");
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->table.history, lab->node[A].replica->table.history);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->table.history,
+			lab->node[A].replica->table.history);
 	KUNIT_EXPECT_EQ(test, append(lab, C, "value", numbered(CLIENT, 1)), slot);
 }
 
@@ -213,7 +219,8 @@ static void a_lost_value_is_not_replaced_by_its_rival(struct kunit *test)
 
 static void race(struct lab *lab, u64 client)
 {
-	u64 a = submit(lab, A, "a", after(0, client)), b = submit(lab, B, "b", after(0, 2 * client));
+	u64 a = submit(lab, A, "a", after(0, client));
+	u64 b = submit(lab, B, "b", after(0, 2 * client));
 	u64 c = submit(lab, C, "c", after(0, 3 * client)), slot = answer_to(lab, A, a).slot;
 
 	KUNIT_EXPECT_STREQ(lab->test, log_text(lab, C, slot), "a");
@@ -276,7 +283,8 @@ static void a_loss_answers_only_the_same_condition(struct kunit *test)
 {
 	struct lab *lab = lab_start_led(test);
 	u64 slot = append(lab, A, "a", after(0, 0));
-	u64 old = submit(lab, C, "b", after(0, CLIENT)), new = submit(lab, C, "b", after(slot, CLIENT));
+	u64 old = submit(lab, C, "b", after(0, CLIENT));
+	u64 new = submit(lab, C, "b", after(slot, CLIENT));
 
 	expect_failure(lab, answer_to(lab, C, old), PAXOS_WHY_LOST, slot);
 	KUNIT_EXPECT_EQ(test, answer_to(lab, C, new).outcome, PAXOS_OUTCOME_CHOSEN);
@@ -304,6 +312,7 @@ static void a_forgotten_winner_is_not_told_that_it_lost(struct kunit *test)
 	struct paxos_replica *r = lab->node[A].replica;
 	struct paxos_effects *fx = lab->node[A].fx;
 	u64 first, slot;
+	u32 length;
 
 	winner.id = (struct paxos_proposal_id) {
 		.client = true, .incarnation = CLIENT, .sequence = 1, .origin = 1,
@@ -314,8 +323,8 @@ static void a_forgotten_winner_is_not_told_that_it_lost(struct kunit *test)
 	for (other.id.incarnation = 100; paxos_table_delivered(&r->table, &winner.id, &first);
 	     other.id.incarnation++)
 		paxos_table_apply(&r->table, &other, &first);
-	KUNIT_ASSERT_TRUE(test, paxos_table_decode(&r->table, lab->node[A].table_bytes,
-			  paxos_table_encode(&r->table, lab->node[A].table_bytes)));
+	length = paxos_table_encode(&r->table, lab->node[A].table_bytes);
+	KUNIT_ASSERT_TRUE(test, paxos_table_decode(&r->table, lab->node[A].table_bytes, length));
 	paxos_answer_lost(r, fx, 1, &winner);
 	KUNIT_EXPECT_EQ(test, fx->answer[0].why, PAXOS_WHY_UNCERTAIN);
 	KUNIT_EXPECT_EQ(test, fx->answer[0].outcome, PAXOS_OUTCOME_STALE);

@@ -36,7 +36,8 @@ static u32 submit(struct lab *lab, u8 node, u32 count, u64 client)
 		.value = { .data = (const u8 *)"v", .length = 1 },
 		.client = client,
 		.ordered = client,
-		.sequence = client ? paxos_client_newest(&r->table, client) + r->pending.unanswered +
+		.sequence = client ? paxos_client_newest(&r->table, client) +
+				     r->pending.unanswered +
 				     r->pending.waiting_tail - r->pending.waiting_head : 0,
 	};
 	u32 taken;
@@ -276,18 +277,20 @@ static void a_change_takes_the_window_of_its_slot(struct kunit *test)
 	struct lab *lab = start(test);
 	struct paxos_table *table = lab->node[A].table;
 	u64 slot;
+	u32 length;
 
 	lab_skip_in_guest(test);
 	lab_member(lab, A, PAXOS_MEMBER_ADD, lab_join(lab), A, false, 1);
 	lab_live(lab, 4000);
 	widen(lab);
-	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->governs, lab_answer(lab, A, 1)->slot + PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->governs,
+			lab_answer(lab, A, 1)->slot + PAXOS_WINDOW);
 	lab_member(lab, A, PAXOS_MEMBER_REMOVE, D, A, false, 2);
 	lab_live(lab, 4000);
 	slot = lab_answer(lab, A, 2)->slot;
 	KUNIT_EXPECT_EQ(test, replica(lab, B)->delivered, slot + PAXOS_WIDE_WINDOW - 1);
-	KUNIT_ASSERT_TRUE(test, paxos_table_decode(table, lab->node[A].table_bytes,
-			  paxos_table_encode(&replica(lab, B)->table, lab->node[A].table_bytes)));
+	length = paxos_table_encode(&replica(lab, B)->table, lab->node[A].table_bytes);
+	KUNIT_ASSERT_TRUE(test, paxos_table_decode(table, lab->node[A].table_bytes, length));
 	KUNIT_EXPECT_EQ(test, paxos_table_config(table, slot + PAXOS_WIDE_WINDOW - 1)->members, 4);
 	KUNIT_EXPECT_EQ(test, paxos_table_config(table, slot + PAXOS_WIDE_WINDOW)->members, 3);
 }

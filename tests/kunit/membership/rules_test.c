@@ -160,7 +160,8 @@ static void finalization_works_without_a_leader(struct kunit *test)
 	struct lab *lab = test->priv;
 
 	lab->mode = PAXOS_MODE_BASIC;
-	KUNIT_EXPECT_EQ(test, finalize(lab_start_format(test, 1), B)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, finalize(lab_start_format(test, 1), B)->outcome,
+			PAXOS_OUTCOME_CHOSEN);
 	expect_rules(lab, PAXOS_LOG_FORMAT);
 }
 
