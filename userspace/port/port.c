@@ -136,7 +136,7 @@ static u32 crc_by_instruction(u32 crc, const u8 *data, size_t length)
 	u64 a = crc, b, c;
 	u32 i;
 
-	if (!shift[0][1])
+	if (length >= 3 * STREAM && !shift[0][1])
 		make_shift();
 	for (; length >= 3 * STREAM; length -= 3 * STREAM, data += 3 * STREAM) {
 		for (b = c = i = 0; i < STREAM; i += 8) {
@@ -146,6 +146,7 @@ static u32 crc_by_instruction(u32 crc, const u8 *data, size_t length)
 		}
 		a = shifted(shifted(a) ^ b) ^ c;
 	}
+#pragma GCC unroll 8
 	for (; length >= 8; length -= 8, data += 8)
 		a = __builtin_ia32_crc32di(a, word_at(data));
 	for (crc = a; length; length--)

@@ -6,27 +6,40 @@
  */
 #include "../state/state.h"
 
+/* A leader usually delivers the very buffer that it has proposed, which needs no comparison. */
+static bool differs(const struct paxos_replica *r, const struct paxos_entry *entry,
+		    const struct paxos_chosen *chosen)
+{
+	if (chosen && chosen->entry.value.data == entry->value.data &&
+	    chosen->entry.value.length == entry->value.length)
+		return false;
+	return paxos_client_differs(&r->table, entry);
+}
+
 /*
  * The id of @entry is used up.  A client's id was delivered in slot @first, and if that happened
- * just now, at @ballot.  If @first is 0, it is stale, unless it is ordered and a later one was
+ * just now, in @chosen.  If @first is 0, it is stale, unless it is ordered and a later one was
  * delivered.  For any other proposal, the table does not show whether it was delivered or
  * superseded, so the outcome is unknown.
  */
 void paxos_answer_delivered(const struct paxos_replica *r, struct paxos_effects *fx, u64 cookie,
-			    const struct paxos_entry *entry, u64 first, u64 ballot)
+			    const struct paxos_entry *entry, u64 first,
+			    const struct paxos_chosen *chosen)
 {
 	struct paxos_answer a = { .outcome = PAXOS_OUTCOME_STALE, .why = PAXOS_WHY_SUPERSEDED };
 	u64 newest;
 
 	if (!entry->id.client) {
 		a = (struct paxos_answer) { .outcome = PAXOS_OUTCOME_UNKNOWN };
-	} else if (paxos_client_differs(&r->table, entry)) {
+	} else if (differs(r, entry, chosen)) {
 		a.outcome = PAXOS_OUTCOME_REFUSED;
 		a.why = PAXOS_WHY_DIFFERENT;
 		a.slot = first;
 	} else if (first) {
 		a = (struct paxos_answer) {
-			.outcome = PAXOS_OUTCOME_CHOSEN, .slot = first, .ballot = ballot,
+			.outcome = PAXOS_OUTCOME_CHOSEN,
+			.slot = first,
+			.ballot = chosen ? chosen->ballot : 0,
 		};
 	} else if (entry->ordered) {
 		newest = paxos_client_newest(&r->table, entry->id.incarnation);
