@@ -599,11 +599,22 @@ static void record_commit_early(struct paxos_replica *r, struct paxos_effects *f
 	fx->batch->urgent = true;
 }
 
+/* They are also waiting to hear of that write, and the next periodic HELLO may be far off. */
+static void announce_durable_commit(struct paxos_replica *r)
+{
+	if (r->announced == r->table.newest.slot || !(r->voters & paxos_bit(r->self)) ||
+	    !has_durable_commit(r, r->self, last_slot_of_older(r)))
+		return;
+	r->announced = r->table.newest.slot;
+	paxos_schedule_hellos(r);
+}
+
 /* Check whether the newest change has become complete, and advance this node's own request. */
 void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (r->complete < r->table.newest.slot) {
 		record_commit_early(r, fx);
+		announce_durable_commit(r);
 		if (change_is_complete(r))
 			mark_complete(r);
 	}

@@ -441,6 +441,23 @@ static void a_change_is_answered_when_the_new_majority_knows(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[B].notice[PAXOS_NOTICE_COMPLETE], 2);
 }
 
+/* The nodes tick together for 30 ms, which is far less than the interval of their HELLOs. */
+static void a_change_waits_for_no_periodic_hello(struct kunit *test)
+{
+	struct lab *lab = led(test, 3);
+	u8 learner = lab_join(lab), node;
+	u32 ms;
+
+	lab_tick(lab, A, 100);
+	lab_member(lab, B, PAXOS_MEMBER_ADD, learner, A, false, 7);
+	for (ms = 0; ms < 30; ms++) {
+		for (node = A; node <= learner; node++)
+			lab_tick(lab, node, node == A);
+		lab_settle(lab);
+	}
+	KUNIT_EXPECT_EQ(test, answer_of(lab, B)->outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
 /*
  * Row 38: who missed the CONFIG at s does not propose beyond s + alpha, as it does
  * not know all up to t - alpha.
@@ -865,6 +882,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(row_36_the_old_majority_finishes_its_slots),
 	KUNIT_CASE(a_change_is_answered_when_the_new_majority_knows),
 	KUNIT_CASE(row_37_no_barrier_of_the_old_members),
+	KUNIT_CASE(a_change_waits_for_no_periodic_hello),
 	KUNIT_CASE(row_38_who_missed_it_does_not_propose),
 	KUNIT_CASE(who_was_away_finds_the_new_members),
 	KUNIT_CASE(a_first_voter_is_confirmed_by_a_snapshot),
