@@ -95,6 +95,27 @@ static void a_distant_follower_has_the_log_widened(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->pipeline, PAXOS_WINDOW);
 }
 
+/* Of five voters, only the leader is at the site of B. */
+static void a_near_follower_allows_for_a_distant_majority(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 5, paxos_bit(5) - 1);
+	struct paxos_replica *r = replica(lab, B);
+	u32 i;
+
+	lab_elect(lab, A);
+	lab_live(lab, 500);
+	for (i = C; i <= E; i++)
+		r->paths.path[i]->control.rtt.min_us = 10000;
+	r->paths.path[A]->control.rtt.min_us = 100;
+	for (i = 0; i < 3; i++) {
+		submit(lab, B, paxos_pipeline_slots(r), 0);
+		lab->now_us += 10000;
+		lab_settle(lab);
+	}
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, A)->wide);
+	KUNIT_EXPECT_LT(test, PAXOS_WINDOW, lab_view(lab, B)->pipeline);
+}
+
 static void a_busy_cpu_keeps_the_log_narrow(struct kunit *test)
 {
 	struct lab *lab = start(test);
@@ -199,6 +220,22 @@ static void the_pipeline_limits_a_wide_log(struct kunit *test)
 	widen(lab);
 	fill_pipeline(lab, 300);
 	KUNIT_EXPECT_EQ(test, in_flight(lab), 300ull);
+}
+
+static void a_follower_adopts_the_flight_of_its_leader(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	struct paxos_replica *r = replica(lab, B);
+
+	widen(lab);
+	fill_pipeline(lab, 700);
+	while (lab_deliver(lab, A, B, PAXOS_ACCEPT))
+		;
+	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), 700u);
+	/* A learner that changes to a source gets no further ACCEPT. */
+	r->delivered += 2 * 700;
+	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), (u32)PAXOS_PIPELINE_MIN);
+	r->delivered -= 2 * 700;
 }
 
 static void wide_flights_need_journal_space(struct kunit *test)
@@ -319,6 +356,7 @@ static void widening_keeps_the_delivered_sequence_numbers(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_long_path_widens_the_log),
 	KUNIT_CASE(a_distant_follower_has_the_log_widened),
+	KUNIT_CASE(a_near_follower_allows_for_a_distant_majority),
 	KUNIT_CASE(a_busy_cpu_keeps_the_log_narrow),
 	KUNIT_CASE(a_slow_disk_keeps_the_log_narrow),
 	KUNIT_CASE(a_write_as_long_as_the_round_trip_counts),
@@ -328,6 +366,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_lagging_member_keeps_the_log_narrow),
 	KUNIT_CASE(an_older_format_stays_narrow),
 	KUNIT_CASE(the_pipeline_limits_a_wide_log),
+	KUNIT_CASE(a_follower_adopts_the_flight_of_its_leader),
 	KUNIT_CASE(wide_flights_need_journal_space),
 	KUNIT_CASE(a_wide_flight_survives_a_restart_and_an_election),
 	KUNIT_CASE(growth_keeps_the_proposals_in_flight),
