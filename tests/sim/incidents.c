@@ -92,13 +92,17 @@ void incident_add_learner(struct sim *sim)
 /* Leave the group with @size voters and no learners.  The oldest members stay. */
 void incident_resize(struct sim *sim, u32 size)
 {
-	u32 kept = 0, i;
+	u32 kept = 0, voters, i;
 
 	while (port_popcount(history_newest(sim)->members) < size)
 		incident_add_learner(sim);
-	for_each_node(i, history_newest(sim)->members)
+	for_each_node(i, history_newest(sim)->members) {
+		voters = history_newest(sim)->voters;
+		if (kept < size && !(voters >> i & 1) && port_popcount(voters) == PAXOS_VOTERS_MAX)
+			recover_change(sim, PAXOS_MEMBER_REMOVE, 32 - __builtin_clz(voters), 0);
 		recover_change(sim, kept++ < size ? PAXOS_MEMBER_PROMOTE : PAXOS_MEMBER_REMOVE,
 			       i + 1, 0);
+	}
 	recover_expect(sim, "after resizing the group");
 }
 
