@@ -527,13 +527,15 @@ bool harm_may(struct sim *sim, const struct node *node)
 	return true;
 }
 
-/* A change can make voters of learners whose disks were harmed before. */
+/* A change can make voters of learners with corrupt disks, so that a lost value has no copy left. */
 bool harm_unbearable(struct sim *sim)
 {
-	u32 masks[2];
+	u32 masks[2], lost = 0, i;
 
+	for (i = 0; i < sim->nodes; i++)
+		lost += sim->node[i]->lost;
 	sim_voters(sim, masks);
-	return too_many(sim, masks[0], 0) || too_many(sim, masks[1], 0);
+	return lost && (too_many(sim, masks[0], 0) || too_many(sim, masks[1], 0));
 }
 
 static enum harm draw(struct sim *sim)

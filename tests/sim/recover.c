@@ -25,10 +25,10 @@
 
 #define ECHO_SLOWDOWN		16u
 
-/* Rule 10: who took the twin for the other at their first start will do so for ever. */
+/* Rule 10: the bootstrap cannot finish once a node has recorded the disk of a duplicate id. */
 static bool misled(const struct sim *sim)
 {
-	return sim->node[TWIN] && !sim->model.top;
+	return sim->model.twin_recorded && !sim->model.top;
 }
 
 static u32 usable_nodes(struct sim *sim)

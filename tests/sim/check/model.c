@@ -196,6 +196,13 @@ static bool installs(const struct node *node, u64 slot)
 	return false;
 }
 
+static bool is_twin_disk(const struct sim *sim, const u8 *disk)
+{
+	const struct node *twin = sim->node[TWIN];
+
+	return twin && !memcmp(disk, twin->disk.super.disk, sizeof(twin->disk.super.disk));
+}
+
 /* A record of the batch that is about to be written. */
 void model_record(struct node *node, const struct paxos_record *record)
 {
@@ -216,6 +223,7 @@ void model_record(struct node *node, const struct paxos_record *record)
 		break;
 	case PAXOS_RECORD_PEER:
 		flight->pins |= 1u << (record->slot - 1);
+		node->sim->model.twin_recorded |= is_twin_disk(node->sim, record->disk);
 		break;
 	case PAXOS_RECORD_TABLE:
 		if (node->state == NODE_UP && record->slot > node->recorded &&
