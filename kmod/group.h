@@ -161,7 +161,7 @@ struct paxos_group {
 	struct paxos_leadership leadership;
 	struct paxos_joins joins;
 	u64 nonce;			/* this node's session; 0 until the replica is set up */
-	u64 now_us;			/* the time at which the current run began */
+	u64 now_us;			/* when this run began, or last read a datagram */
 	u64 durable;			/* messages that wait for an LSN up to this may be sent */
 	bool failed;			/* the journal has failed; nothing is written again */
 	bool blocked;			/* in this run, a step or flush had no room (step.c) */

@@ -23,6 +23,7 @@ enum paxos_phase {
 struct paxos_engine {
 	/* The latest time for the next run.  Only the thread uses it, also without the lock. */
 	u64 wake_us;
+	u64 began_us;			/* when the current run began */
 	u64 paths_us;			/* the paths' next timer, as of the last run */
 	bool committing;		/* a commit is waiting for this run */
 

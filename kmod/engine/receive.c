@@ -8,6 +8,8 @@
  *
  * Called by the engine thread, under the engine lock.
  */
+#include <linux/ktime.h>
+
 #include "../buf.h"
 #include "../group.h"
 #include "../trace.h"
@@ -245,10 +247,14 @@ static bool read_datagram(struct paxos_group *group)
 
 	length = paxos_socket_receive(&group->transmit.socket, &data, in->datagram,
 				      sizeof(in->datagram), &in->source);
+	if (length == -EAGAIN)
+		return false;
 	if (length == -EBADMSG)
 		count_stat(group, PAXOS_STATS_A_BROKEN);
+	/* It may have arrived during this run, and an earlier time would shorten the RTT. */
+	group->now_us = ktime_to_us(ktime_get());
 	in->kept = length >= 0 && process_datagram(group, data, length);
-	return length != -EAGAIN;
+	return true;
 }
 
 /*
@@ -264,7 +270,7 @@ bool paxos_receive(struct paxos_group *group)
 		if (drain_inboxes(group, &eligible))
 			return true;
 		if (!in->kept && !read_datagram(group)) {
-			/* Every datagram that arrived before this run began has been read. */
+			/* Every datagram that arrived before @group->now_us has been read. */
 			group->fx->drained_us = group->now_us;
 			return false;
 		}

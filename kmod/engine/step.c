@@ -31,7 +31,7 @@
  */
 bool paxos_step_out_of_time(const struct paxos_group *group)
 {
-	return ktime_to_us(ktime_get()) - group->now_us >=
+	return ktime_to_us(ktime_get()) - group->engine.began_us >=
 	       (u64)group->heartbeat_ms * USEC_PER_MSEC / RUN_SHARE;
 }
 
