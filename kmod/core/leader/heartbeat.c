@@ -50,6 +50,7 @@ void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, 
 		return;
 	}
 	paxos_follow_leader(r, m->ballot);
+	paxos_pipeline_follow(r, m);
 	r->space.group_full = m->flags & PAXOS_FLAG_FULL;
 	if (m->slot)
 		paxos_peer_on_trim_report(r, from, m->slot - 1);
@@ -90,6 +91,7 @@ static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u3
 		.commit = r->commit,
 		.number = r->heartbeat.number,
 		.echo = quiet ? r->journal.durable_lsn : r->now_us,
+		.count = r->pipeline.slots,
 		.flags = (quiet ? PAXOS_FLAG_QUIET : 0) |
 			 (r->space.group_full ? PAXOS_FLAG_FULL : 0),
 	};

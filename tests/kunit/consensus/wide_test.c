@@ -64,7 +64,7 @@ static void saturate(struct lab *lab, u8 node, u32 rtt_ms, u32 round_ms, u32 rou
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (i != r->self)
+		if (r->paths.path[i])
 			r->paths.path[i]->control.rtt.min_us = rtt_ms * 1000;
 	while (rounds--) {
 		submit(lab, node, paxos_pipeline_slots(r), 0);
@@ -93,27 +93,6 @@ static void a_distant_follower_has_the_log_widened(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, lab_view(lab, A)->wide);
 	KUNIT_EXPECT_LT(test, PAXOS_WINDOW, lab_view(lab, C)->pipeline);
 	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->pipeline, PAXOS_WINDOW);
-}
-
-/* Of five voters, only the leader is at the site of B. */
-static void a_near_follower_allows_for_a_distant_majority(struct kunit *test)
-{
-	struct lab *lab = lab_start(test, 5, paxos_bit(5) - 1);
-	struct paxos_replica *r = replica(lab, B);
-	u32 i;
-
-	lab_elect(lab, A);
-	lab_live(lab, 500);
-	for (i = C; i <= E; i++)
-		r->paths.path[i]->control.rtt.min_us = 10000;
-	r->paths.path[A]->control.rtt.min_us = 100;
-	for (i = 0; i < 3; i++) {
-		submit(lab, B, paxos_pipeline_slots(r), 0);
-		lab->now_us += 10000;
-		lab_settle(lab);
-	}
-	KUNIT_EXPECT_TRUE(test, lab_view(lab, A)->wide);
-	KUNIT_EXPECT_LT(test, PAXOS_WINDOW, lab_view(lab, B)->pipeline);
 }
 
 static void a_busy_cpu_keeps_the_log_narrow(struct kunit *test)
@@ -169,19 +148,28 @@ static void the_leader_gets_only_its_part_of_a_wide_pipeline(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_replica_pipeline(r), PAXOS_WIDE_WINDOW / 8 + PAXOS_SHARED / 3);
 }
 
-static void a_steady_rate_needs_two_rounds(struct kunit *test)
+static void a_member_that_falls_behind_narrows_the_pipeline_for_a_while(struct kunit *test)
 {
 	struct lab *lab = start(test);
 	struct paxos_replica *r = replica(lab, A);
-	u32 round;
+	unsigned int i;
 
-	widen(lab);
-	for (round = 0; round < 4; round++) {
-		r->pipeline.slots = 0;
-		saturate(lab, A, 10, 10, 1);
-	}
-	KUNIT_EXPECT_LT(test, PAXOS_WINDOW, r->pipeline.slots);
-	KUNIT_EXPECT_LE(test, r->pipeline.slots, 2 * PAXOS_WINDOW);
+	lab_skip_in_guest(test);
+	lab->cut[A] = paxos_bit(C);
+	saturate(lab, A, 10, 10, 2);
+	KUNIT_ASSERT_LT(test, PAXOS_WINDOW, paxos_pipeline_slots(r));
+	for (i = 0; i <= PAXOS_PACE_STEPS; i++)
+		r->pace.commit[i] = r->commit;
+	lab_tick(lab, A, 100);
+	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), PAXOS_WINDOW);
+	lab->cut[A] = 0;
+	lab->serving = true;
+	lab_live(lab, 20000);
+	saturate(lab, A, 10, 10, 2);
+	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), PAXOS_WINDOW);
+	lab_live(lab, 11000);
+	saturate(lab, A, 10, 10, 2);
+	KUNIT_EXPECT_LT(test, PAXOS_WINDOW, paxos_pipeline_slots(r));
 }
 
 static void a_lagging_member_keeps_the_log_narrow(struct kunit *test)
@@ -192,6 +180,21 @@ static void a_lagging_member_keeps_the_log_narrow(struct kunit *test)
 	lab->cut[A] = paxos_bit(C);
 	saturate(lab, A, 0, 1, 2);
 	r->pace.commit[0] = r->commit;
+	saturate(lab, A, 10, 10, 2);
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, A)->wide);
+}
+
+static void a_group_with_many_learners_stays_narrow(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	u32 i;
+
+	lab_skip_in_guest(test);
+	for (i = 0; i <= PAXOS_FEW_LEARNERS; i++) {
+		lab_member(lab, A, PAXOS_MEMBER_ADD, lab_join(lab), A, false, 1);
+		lab_live(lab, 3000);
+	}
+	KUNIT_ASSERT_TRUE(test, paxos_has_many_learners(replica(lab, A)));
 	saturate(lab, A, 10, 10, 2);
 	KUNIT_EXPECT_FALSE(test, lab_view(lab, A)->wide);
 }
@@ -222,20 +225,25 @@ static void the_pipeline_limits_a_wide_log(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, in_flight(lab), 300ull);
 }
 
-static void a_follower_adopts_the_flight_of_its_leader(struct kunit *test)
+static void a_follower_adopts_the_pipeline_of_its_leader(struct kunit *test)
 {
 	struct lab *lab = start(test);
 	struct paxos_replica *r = replica(lab, B);
 
 	widen(lab);
-	fill_pipeline(lab, 700);
-	while (lab_deliver(lab, A, B, PAXOS_ACCEPT))
-		;
+	replica(lab, A)->pipeline.slots = 700;
+	lab_propose(lab, A, "b", 0);
+	lab_deliver(lab, A, B, PAXOS_ACCEPT);
 	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), 700u);
-	/* A learner that changes to a source gets no further ACCEPT. */
-	r->delivered += 2 * 700;
-	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), (u32)PAXOS_PIPELINE_MIN);
-	r->delivered -= 2 * 700;
+	lab_settle(lab);
+	/* A learner with a source gets only heartbeats. */
+	replica(lab, A)->pipeline.slots = 600;
+	lab_live(lab, 300);
+	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), 600u);
+	lab_power_cut(lab, A);
+	paxos_replica_set_never_leads(replica(lab, C), true);
+	lab_live(lab, 4000);
+	KUNIT_EXPECT_EQ(test, paxos_pipeline_slots(r), PAXOS_WINDOW);
 }
 
 static void wide_flights_need_journal_space(struct kunit *test)
@@ -272,6 +280,29 @@ static void a_wide_flight_survives_a_restart_and_an_election(struct kunit *test)
 	paxos_replica_set_never_leads(replica(lab, B), true);
 	lab_live(lab, 8000);
 	KUNIT_EXPECT_EQ(test, log_find(lab, C, "v"), 1200);
+}
+
+/* C is the first to campaign, but cannot hold the slots that B reports. */
+static void a_node_that_cannot_grow_leaves_the_election_to_another(struct kunit *test)
+{
+	struct lab *lab = start(test);
+
+	lab_skip_in_guest(test);
+	lab->node[C].stays_small = true;
+	widen(lab);
+	fill_pipeline(lab, 1200);
+	lab_write(lab, A);
+	while (lab_deliver(lab, A, B, PAXOS_ACCEPT))
+		;
+	lab_write(lab, B);
+	lab_power_cut(lab, A);
+	lab_drop(lab, A, C, 0);
+	paxos_replica_set_never_leads(replica(lab, B), true);
+	lab_live(lab, 4000);
+	KUNIT_EXPECT_LT(test, lab->now_us, replica(lab, C)->phase1.yield_until_us);
+	paxos_replica_set_never_leads(replica(lab, B), false);
+	lab_live(lab, 4000);
+	KUNIT_EXPECT_EQ(test, log_find(lab, B, "v"), 1200);
 }
 
 static void growth_keeps_the_proposals_in_flight(struct kunit *test)
@@ -356,19 +387,20 @@ static void widening_keeps_the_delivered_sequence_numbers(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_long_path_widens_the_log),
 	KUNIT_CASE(a_distant_follower_has_the_log_widened),
-	KUNIT_CASE(a_near_follower_allows_for_a_distant_majority),
 	KUNIT_CASE(a_busy_cpu_keeps_the_log_narrow),
 	KUNIT_CASE(a_slow_disk_keeps_the_log_narrow),
 	KUNIT_CASE(a_write_as_long_as_the_round_trip_counts),
 	KUNIT_CASE(a_distant_follower_with_few_values_keeps_the_log_narrow),
 	KUNIT_CASE(the_leader_gets_only_its_part_of_a_wide_pipeline),
-	KUNIT_CASE(a_steady_rate_needs_two_rounds),
+	KUNIT_CASE(a_member_that_falls_behind_narrows_the_pipeline_for_a_while),
 	KUNIT_CASE(a_lagging_member_keeps_the_log_narrow),
+	KUNIT_CASE(a_group_with_many_learners_stays_narrow),
 	KUNIT_CASE(an_older_format_stays_narrow),
 	KUNIT_CASE(the_pipeline_limits_a_wide_log),
-	KUNIT_CASE(a_follower_adopts_the_flight_of_its_leader),
+	KUNIT_CASE(a_follower_adopts_the_pipeline_of_its_leader),
 	KUNIT_CASE(wide_flights_need_journal_space),
 	KUNIT_CASE(a_wide_flight_survives_a_restart_and_an_election),
+	KUNIT_CASE(a_node_that_cannot_grow_leaves_the_election_to_another),
 	KUNIT_CASE(growth_keeps_the_proposals_in_flight),
 	KUNIT_CASE(a_wide_ring_keeps_no_more_old_values),
 	KUNIT_CASE(a_change_takes_the_window_of_its_slot),

@@ -126,6 +126,28 @@ static void two_nodes_wait_for_the_third(struct kunit *test)
 	expect_stopped(lab, C);
 }
 
+/* A follower has given a value its sequence number when C returns. */
+static void a_node_that_resumes_leaves_no_gap_in_its_numbers(struct kunit *test)
+{
+	struct lab *lab = fork_c(test, 1, 1);
+	u8 node = paxos_leads(replica(lab, A)) ? B : A, leader = A + B - node;
+
+	lab_power_cut(lab, C);
+	lab_power_cut(lab, leader);
+	lab_propose(lab, node, "x", 1);
+	lab_settle(lab);
+	KUNIT_ASSERT_EQ(test, replica(lab, node)->pending.unanswered, 1);
+	/* The leader has not confirmed the disputed slot, as happens briefly under load. */
+	replica(lab, node)->peer[leader].commit = 0;
+	lab_restart(lab, C);
+	lab_live(lab, 3000);
+	expect_stopped(lab, node);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, node, 1)->outcome, PAXOS_OUTCOME_UNKNOWN);
+	lab_restart(lab, leader);
+	lab_live(lab, 6000);
+	KUNIT_EXPECT_EQ(test, log_find(lab, node, "x"), 1);
+}
+
 static struct lab *start_five(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 5, 31);
@@ -328,6 +350,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_verdict_survives_restarts_and_trims),
 	KUNIT_CASE(a_salvage_ends_the_verdict),
 	KUNIT_CASE(two_nodes_wait_for_the_third),
+	KUNIT_CASE(a_node_that_resumes_leaves_no_gap_in_its_numbers),
 	KUNIT_CASE(a_difference_in_the_newest_slot_stops_no_other_node),
 	KUNIT_CASE(a_node_that_has_diverged_stops_nobody),
 	KUNIT_CASE(a_salvage_ends_a_verdict_that_names_a_later_slot),
