@@ -332,6 +332,16 @@ static void grow(struct sim *sim, u32 voters, u32 members)
 	}
 }
 
+static bool routes_are_direct(struct sim *sim)
+{
+	u32 i;
+
+	for_each_node(i, recover_members(sim))
+		if (sim->node[i]->state == NODE_UP && inside_on_detour(sim->node[i]))
+			return false;
+	return true;
+}
+
 /* Make the hosts equal and the network reliable.  Either the disks or the network dominate. */
 static void level(struct sim *sim)
 {
@@ -355,6 +365,9 @@ static void level(struct sim *sim)
 	leadership_clear_priorities(sim);
 	/* A new leader or route would reorder values, so let those changes happen now. */
 	recover_run(sim, sim->now_us + recover_survey_us(sim), NULL);
+	/* A detour outlasts its cause by five election timeouts. */
+	if (!routes_are_direct(sim))
+		recover_run(sim, sim->now_us + 6 * recover_election_us(sim), routes_are_direct);
 }
 
 static void draw_loads(struct sim *sim, struct overload *o)

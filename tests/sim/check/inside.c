@@ -60,6 +60,11 @@ void inside_set_pipeline(struct node *node, u32 slots, bool lasting)
 		node->replica->pipeline.goal = ~0u;
 }
 
+bool inside_on_detour(const struct node *node)
+{
+	return node->replica->detour.active;
+}
+
 /* The slots that the node has proposed in as the leader, and not delivered. */
 u64 inside_in_flight(const struct node *node)
 {
