@@ -591,9 +591,10 @@ ROWS = [
     Row("machine", "Cost of an update and `paxos_machine_sync()` / `paxos_propose()`",
         lambda v: update_cost(v, "sync", "thread")),
     Row("machine", "Updates per second, RTT 20 ms",
-        lambda v: v("updates, RTT 20 ms", "each_us").map(lambda us: 1e6 / us)),
+        lambda v: v("updates, RTT 20 ms", "each_us").map(lambda us: 1e6 / us),
+        at_least=10 * NETLINK_PER_S),
     Row("machine", "The same / kernel proposals",
-        lambda v: update_cost(v, "RTT 20 ms", "RTT 20 ms").map(lambda cost: 1 / cost), at_least=10),
+        lambda v: update_cost(v, "RTT 20 ms", "RTT 20 ms").map(lambda cost: 1 / cost)),
     Row("depths", "Slow links and disks, depth 1: median / reference cost",
         lambda v: (v.load("thread", 1, setting="slow", figure="p50_us") /
                    v.reference(setting="slow")), at_most=1.15),
