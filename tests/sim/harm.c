@@ -527,7 +527,7 @@ bool harm_may(struct sim *sim, const struct node *node)
 	return true;
 }
 
-/* A change can make voters of learners with corrupt disks, so that a lost value has no copy left. */
+/* A change can promote learners with corrupt disks, so that a lost value has no copy left. */
 bool harm_unbearable(struct sim *sim)
 {
 	u32 masks[2], lost = 0, i;

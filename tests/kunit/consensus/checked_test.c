@@ -57,13 +57,11 @@ static u64 append(struct lab *lab, u8 node, const char *text, struct paxos_event
 	return answer.slot;
 }
 
-#define expect_failure(lab, result, reason, at) do {					\
-	struct paxos_answer answer_ = (result);						\
-	struct kunit *test_ = (lab)->test;						\
-											\
-	KUNIT_EXPECT_EQ(test_, answer_.why, (reason));					\
-	KUNIT_EXPECT_EQ(test_, answer_.slot, (u64)(at));				\
-} while (0)
+static void expect_failure(struct lab *lab, struct paxos_answer answer, u8 why, u64 slot)
+{
+	KUNIT_EXPECT_EQ(lab->test, answer.why, why);
+	KUNIT_EXPECT_EQ(lab->test, answer.slot, slot);
+}
 
 /* @node continues from the encoded table, without the slots through its commit index. */
 static void trim_and_restart(struct lab *lab, u8 node)

@@ -60,7 +60,8 @@ extern struct task_struct {
 #define kvfree(memory)			free((void *)(memory))
 #define memalloc_noio_save()		0
 #define memalloc_noio_restore(flags)	((void)(flags))
-#define swap(a, b)			({ typeof(a) old_ = (a); (a) = (b); (b) = old_; })
+#define swap(a, b) \
+	({ __auto_type a_ = &(a); __auto_type b_ = &(b); void *c_ = *a_; *a_ = *b_; *b_ = c_; })
 #define ERR_PTR(error)			((void *)(long)(error))
 #define container_of(at, type, member)	((type *)((char *)(at) - offsetof(type, member)))
 
