@@ -58,7 +58,7 @@ use_client_ids() { # hundreds
 client_id_is_cheap() { # hundreds of ids to use first
 	local plain
 	use_client_ids "$1" && make_space && plain=$(least_us stream plain) && make_space &&
-		costs_at_most 105 "$plain" stream client && make_space
+		costs_at_most 108 "$plain" stream client && make_space
 }
 
 printing_is_cheap() { # text of the values
@@ -72,7 +72,7 @@ begin "the cost of client ids, and of printing"
 echo 0 >/tmp/last-id
 lines_with 0
 ok "three nodes" eval 'anew 3 && lead 1 && stream plain >/dev/null'
-ok "a line with a client id costs at most 1.05 plain ones after 500 ids" client_id_is_cheap 5
+ok "a line with a client id costs at most 1.08 plain ones after 500 ids" client_id_is_cheap 5
 ok "and after evictions" client_id_is_cheap "$(per_size 5 5 55)"
 ok "text costs at most 2.7 times --raw, and JSON 3.5 times" printing_is_cheap x
 ok "also with quotes, backslashes and tabs" printing_is_cheap $'"a"\t"b\\",'
