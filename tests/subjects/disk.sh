@@ -11,7 +11,7 @@ part ci datasync 68 - "A commit to a file takes one durable write, and errors st
 	datasync_on stock
 part ci volatile 20 - "Storage that would lose a journal is refused, and other storage survives a power cut." \
 	volatile_storage full
-part ci guards 90 - "The guards of the quorum and of a node's files. Corrupt records." \
+part release guards 90 - "The guards of the quorum and of a node's files. Corrupt records." \
 	in_guest stock full 1500 "rot safeguards" --virtual-time
 part release clones 30 - "A clone of a disk or a host is refused." in_guest stock full 600 clone --virtual-time
 part release storage-long 150 - "Flipped bits, and every flush point of a run." \

@@ -9,7 +9,7 @@ part check backend 3 host,docs "The installed test backend: the guide's tests an
 	flock userspace tests/library/backend/run
 part check database 4 host "The SQLite example on the test backend." \
 	flock userspace tests/library/database/run
-part ci model 40 host,background "Limits, errors and 60 seeds of faults on a model of the kernel." \
+part release model 40 host,background "Limits, errors and 60 seeds of faults on a model of the kernel." \
 	flock tests/library make -s -C tests/library check
 part release installed 65 docs "The installed examples and the Python binding work on the sandbox." \
 	with_module stock tests/acceptance/installed/run

@@ -19,7 +19,7 @@ part ci realtime 96 - "Keys, flushes per commit, hibernation, and every reason f
 	selftests stock full 1500 "load keys flushes sleep why"
 part ci recovery 100 - "Operator mistakes, claims, channels, health, hand-overs, routes and reports." \
 	in_guest stock full 1500 "recovery addresses claims channels health handover routes reports" --virtual-time
-part ci networks 70 - "Path MTUs, faulty offloads, host names and repeated commands." \
+part release networks 70 - "Path MTUs, faulty offloads, host names and repeated commands." \
 	in_guest stock full 1500 "mtu admin" --virtual-time --file /usr/sbin/nft:/bin/
 part ci speed 40 - "A commit costs no more than the baseline allows." with_module stock tests/bench/run quick
 part ci pyroute2 15 - "pyroute2 gets the results of proposals, batches and barriers." \

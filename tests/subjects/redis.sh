@@ -6,11 +6,13 @@
 part check kernel 27 docs "Redis on the kernel's log keeps its data through trims and lost disks." \
 	redis_selftests full 1800 redis --virtual-time
 # The longest tests come first.
-part ci fake-log 152 docs "Three servers on a fake log behave as one, and pass some of Redis's own suite." \
-	tests/redis/run "suite --quick" scripts clocks lifetimes migration transfers identity failover \
+part ci fake-log 100 docs "Three servers on a fake log behave as one." \
+	tests/redis/run clocks lifetimes transfers identity failover \
 	admin backups outages cases countdown pipelines divergence convert expiry refusals reports \
 	demand subscribers states differential rules restarts verdicts versions watch blocking \
 	batches caching permissions skew switch
+part release fake-log-long 60 docs "Scripts, migrations and some of Redis's own suite on the fake log." \
+	tests/redis/run "suite --quick" scripts migration
 part release recovery 100 - "Redis keeps its data through retain, salvage and restores." \
 	redis_selftests full 1800 redis-recovery --virtual-time
 part release health 110 - "PAXOS.HEALTH, Sentinel discovery and paxosctl agree through faults." \
