@@ -70,8 +70,10 @@ sees_what_it_missed() {
 
 # Each barrier takes a block of the journal, and 1,800 would use up the reserve.
 polls_a_full_journal() { # mode
-	options="--mode $1" anew 3 && ! printf '%032000d\n' {1..999} | px 1 -b propose kv --lines >/tmp/slots &&
-		is "$(tail -n 1 /tmp/slots)" eval 'px 2 learn kv --tail 1 | cut -d " " -f 1' || return
+	options="--mode $1" anew 3 && ! printf '%032000d\n' {1..999} | px 1 -b propose kv --lines >/tmp/slots || return
+	# Node 2 may lag behind the majority.  Without a barrier, learn fails instead of waiting for it.
+	[ "$1" != basic ] || px 2 -t 5 wait kv chosen "$(tail -n 1 /tmp/slots)" || return
+	is "$(tail -n 1 /tmp/slots)" eval 'px 2 learn kv --tail 1 | cut -d " " -f 1' || return
 	[ "$1" = basic ] || return 0
 	yes "learn kv --from $(($(chosen 2) + 1))" | head -n 1800 >/tmp/polls
 	refuses 4 "needs space in mode basic" px 2 -B /tmp/polls && is ok field 2 state && is full field 2 room &&
