@@ -14,12 +14,11 @@ make_modules() { # final
 	say "installing BullMQ and Bull"
 	mkdir "$work/out"
 	cp "$here"/package{,-lock}.json "$work/out"
-	(cd "$work/out" && npm ci --ignore-scripts --omit=optional --no-audit --no-fund) >"$work/log" 2>&1 ||
-		die "npm failed: $(tail -n 5 "$work/log")"
+	(cd "$work/out" && npm ci --engine-strict --ignore-scripts --omit=optional --no-audit --no-fund) \
+		>"$work/log" 2>&1 || die "npm failed: $(tail -n 5 "$work/log")"
 }
 
 "$here/../../lab/install.sh" apps >&2
-# Debian's npm conflicts with other builds of Node.js, which include their own.
-command -v npm >/dev/null || "$here/../../lab/install.sh" node >&2
+command -v npm >/dev/null || die "npm is missing; install Node.js 26"
 directory=$(cached "redis-apps-$(sha256sum <"$here/package-lock.json" | cut -c -16)" make_modules)
 echo "$directory/node_modules"
