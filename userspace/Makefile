@@ -31,7 +31,7 @@ PACKAGES := libnl-genl-3.0 blkid uuid jansson ncursesw libsodium libxxhash
 
 CORE_WARNINGS := -Wno-unused-parameter -Wno-missing-field-initializers -Wno-sign-compare
 override CFLAGS += -fPIE
-override CPPFLAGS += -D_GNU_SOURCE -I$(here)paxosctl -I$(here)build \
+override CPPFLAGS += -D_GNU_SOURCE -I$(here)paxosctl \
 	-I$(here)../include/uapi -I$(here)../include $(shell $(PKG_CONFIG) --cflags $(PACKAGES))
 override LDFLAGS += -pie -Wl,-z,relro,-z,now -Wl,--as-needed
 LDLIBS := $(shell $(PKG_CONFIG) --libs $(PACKAGES)) -lm
@@ -66,11 +66,8 @@ $(tool): $(objects)
 %.o: %.c
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
-# The scripts of contrib/completion/, as strings.
-paxosctl/completion.o: $(patsubst %,build/completion_%.inc,bash fish zsh)
-
-build/completion_%.inc: contrib/completion/% | build
-	sed 's/[\\"]/\\&/g; s/\t/\\t/g; s/.*/"&\\n"/' $< >$@
+# Debian's ccache does not notice when a file that #embed includes has changed.
+paxosctl/completion.o: export CCACHE_DISABLE := 1
 
 # The core has its own ideas of warnings: see tests/kunit.
 build/core/%.o: $(CORE)/%.c

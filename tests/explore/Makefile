@@ -2,7 +2,7 @@
 # The exhaustive search of the core.  See README.md.
 TOP := ../..
 CFLAGS ?= -O2 -g1
-FLAGS := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -include overrides.h
+FLAGS := -std=gnu23 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -include overrides.h
 # States are compared as bytes, so structures must have no padding.
 FLAGS += -fpack-struct -Wno-address-of-packed-member -Wno-pragmas
 

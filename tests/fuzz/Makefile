@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0
 # Fuzzing: the core, and the tool's files, under clang's libFuzzer, with sanitizers.
 # See README.md.
-CLANG ?= clang
+CLANG ?= clang-22
 SECONDS ?= 20
 CORE ?= ../../kmod/core
 OUT := bin
 include ../../userspace/port/core.mk
 include ../kunit/user/sanitize.mk
 
-FLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
+FLAGS := -std=gnu23 -O1 -g -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
 	 -Wno-missing-field-initializers $(sanitizers)
 FUZZED := $(FLAGS) -fsanitize=fuzzer-no-link
 

@@ -29,6 +29,11 @@ distribution() {
 	esac
 }
 
+# The distribution's kernel sources, and modules for them, need the distribution's compiler.
+use_kernel_compiler() {
+	[[ $PATH = /usr/lib/ccache:* ]] && PATH=/usr/lib/ccache:/usr/bin:$PATH || PATH=/usr/bin:$PATH
+}
+
 mirror() { # [-security]: the archive that this machine's own release comes from
 	local codename
 	codename=$(. /etc/os-release && echo "$VERSION_CODENAME")${1-}

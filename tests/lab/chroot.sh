@@ -7,8 +7,9 @@
 #		print the directory of a chroot with minbase and these packages;
 #		RELEASE is bookworm, trixie, sid or any other on the mirror; with the
 #		suffix -security or -backports, packages come from that suite first
-#	chroot.sh run [--bind SOURCE:DESTINATION]... DIRECTORY COMMAND [ARGUMENT]...
-#		run a command in the chroot, as root
+#	chroot.sh run [--gcc] [--bind SOURCE:DESTINATION]... DIRECTORY COMMAND [ARGUMENT]...
+#		run a command in the chroot, as root; with --gcc, the host's GCC is
+#		its default compiler
 #
 # A chroot is created from the host's apt mirror, cached, and never updated.
 # `run` uses an overlay and private mount and PID namespaces, so it leaves no
@@ -111,8 +112,25 @@ end_inside() {
 	while [ -e "/proc/$child/fd/2" ]; do sleep 0.05; done
 }
 
-run() { # [--bind source:destination]... directory command [argument]...
-	local binds=() directory
+# Runs in the chroot.  GCC finds its own files relative to its executable.
+with_gcc() { # target, command...
+	local name
+	for name in gcc:gcc cc:gcc g++:g++; do
+		printf '#!/bin/sh\nexec /opt/gcc/bin/%s --sysroot=/ "$@"\n' "$1-${name#*:}" |
+			install /dev/stdin "/usr/local/bin/${name%:*}"
+	done
+	echo /opt/gcc/lib{,64} | tr ' ' '\n' >/etc/ld.so.conf.d/00-gcc.conf
+	ldconfig -X
+	exec "${@:2}"
+}
+
+run() { # [--gcc] [--bind source:destination]... directory command [argument]...
+	local binds=() wrapper=() directory
+	if [ "$1" = --gcc ]; then
+		binds=("$(realpath "$(gcc -print-file-name=)/../../../.."):/opt/gcc")
+		wrapper=(bash -euc "$(declare -f with_gcc); with_gcc \"\$@\"" chroot.sh "$(gcc -dumpmachine)")
+		shift
+	fi
 	while [ "${1-}" = --bind ]; do
 		binds+=("$2")
 		shift 2
@@ -121,7 +139,7 @@ run() { # [--bind source:destination]... directory command [argument]...
 	shift
 	scratch=$(mktemp -d "$cache/work.XXXXXX")
 	trap 'end_inside; rm -rf "$scratch"' EXIT
-	inside "$directory" "$scratch" "${binds[@]}" -- "$@"
+	inside "$directory" "$scratch" "${binds[@]}" -- "${wrapper[@]}" "$@"
 }
 
 case "${1-}" in

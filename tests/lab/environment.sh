@@ -11,8 +11,19 @@ umask 022
 export LC_ALL=C.UTF-8 TZ=UTC
 unset LANGUAGE NO_COLOR COLUMNS LINES CDPATH
 
-# Use the Python, QEMU, Redis and compiler that install.sh provides, even if others are installed.
-PATH=/usr/bin:/usr/sbin:$PATH
+# Use the Python, QEMU and Redis that install.sh provides, even if others are installed.  Only GCC
+# and Node.js are the user's, because Debian's are too old.
+toolchain=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")/build/toolchain
+link_toolchain() {
+	local name program
+	mkdir -p "$toolchain" || return
+	for name in gcc cc:gcc g++ gcov node npm; do
+		program=$(type -ap "${name#*:}" | grep -m 1 -v -e /ccache/ -e /build/toolchain/) || continue
+		[ "$toolchain/${name%:*}" -ef "$program" ] || ln -sf "$program" "$toolchain/${name%:*}"
+	done
+}
+[[ :$PATH = *:$toolchain:* ]] || link_toolchain
+PATH=$toolchain:/usr/bin:/usr/sbin:$PATH
 unset PYTHONHOME PYTHONPATH PYTHONOPTIMIZE
 
 # With "make -j", nested builds would warn that they cannot reach its job server.

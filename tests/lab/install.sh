@@ -3,7 +3,7 @@
 #
 # Install the Debian or Ubuntu packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|ci|kunit|kernels|arm64|bench|ansible|apps|disks|dns|node|pytest|sentinel|ssh|toolchains|ynl]...
+#	install.sh [--list] [build|test|lab|check|ci|kunit|kernels|arm64|bench|ansible|apps|disks|dns|pytest|sentinel|ssh|toolchains|ynl]...
 #
 # The default is build, test, lab, check, ci and kernels.  Missing packages are listed before they
 # are installed; with --list, nothing is installed.  On other distributions, it prints the whole list
@@ -31,7 +31,7 @@ declare -A packages=(
 
 	# CI and make release: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[ci]="git ccache linux-source flex bison bc lz4 libssl-dev
-		 sparse clang libclang-rt-dev llvm
+		 sparse clang-22 libclang-rt-22-dev llvm-22
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev
 		 xfsprogs btrfs-progs rsync python3-pyroute2"
 
@@ -43,7 +43,6 @@ declare -A packages=(
 
 	# the part redis/clients, which installs these itself
 	[apps]="python3-celery python3-rq ruby-sidekiq"
-	[node]="nodejs npm"
 
 	# tests/redis/failover --lab, likewise
 	[sentinel]="php-cli php-predis"
@@ -67,13 +66,13 @@ declare -A packages=(
 	[ansible]="ansible-core openssh-client"
 
 	# make release TIER=kernels: other compilers
-	[toolchains]="clang musl-tools"
+	[toolchains]="clang clang-22 musl-tools"
 
 	# make release: whatever takes a chroot
 	[kernels]="debootstrap"
 
 	# make release TIER=kernels: cross-compiling for arm64, and its guests
-	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
+	[arm64]="clang-22 gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
 )
 
 installed() { # prints the installed packages, and the names that they provide

@@ -4,14 +4,14 @@
 #	make mutants		check that these tests catch deliberate bugs; MUTANT=text selects
 #	make fuzz SECONDS=n	run each fuzz target for that long
 #	make clean
-CLANG ?= clang
+CLANG ?= clang-22
 LIB ?= ../../userspace/lib
 OUT ?= build
 SEEDS ?= 1 60
 SECONDS ?= 20
 
 include ../kunit/user/sanitize.mk
-flags := -std=gnu11 -O1 -g1 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror) -Wno-unused-parameter \
+flags := -std=gnu23 -O1 -g1 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror) -Wno-unused-parameter \
 	-Wno-missing-field-initializers -Wno-sign-compare -U_FORTIFY_SOURCE $(sanitizers)
 includes := -D_GNU_SOURCE -I../../include/uapi -I../../include -I$(LIB) -I$(LIB)/testing/model \
 	$(shell pkg-config --cflags libnl-genl-3.0 libxxhash)

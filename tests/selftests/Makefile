@@ -7,7 +7,7 @@
 #		a program, and 60 ms if it has to be linked with its libraries first
 
 CFLAGS ?= -O2 -g
-WARNINGS := -std=gnu11 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror)
+WARNINGS := -std=gnu23 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror)
 clients := rawclient swarm callers channel sockets report ordered ask
 lock_clients := bin/lockcalls bin/lockload bin/escape
 # What asks three Redis, and what judges their answers.

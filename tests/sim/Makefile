@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # The simulator and related tests of the core in userspace.  See README.md.
 CFLAGS ?= -O2 -g1
-FLAGS := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -I../kunit/user
+FLAGS := -std=gnu23 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -I../kunit/user
 LDLIBS := -lsodium
 SEEDS ?= 300
 JOBS ?= 1

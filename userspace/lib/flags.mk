@@ -18,5 +18,10 @@ WARNINGS := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes
 predefined := $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null)
 fortify := $(if $(filter _FORTIFY_SOURCE,$(predefined)),,-D_FORTIFY_SOURCE=2)
 
-override CFLAGS += -std=gnu11 $(WARNINGS) $(if $(filter 1,$(WERROR)),-Werror) \
+# Only a recipe that compiles expands this, so that make clean works with any compiler.
+recent := $(shell printf '\043if __GNUC__ >= 16 || __clang_major__ >= 22\nyes\n\043endif\n' | $(CC) -E -P -)
+standard = $(if $(recent),-std=gnu23,$(error the tools need GCC 16 or clang 22, but $(CC) is version \
+	$(shell $(CC) -dumpversion); put a newer one first in PATH, or set CC))
+
+override CFLAGS += $(standard) $(WARNINGS) $(if $(filter 1,$(WERROR)),-Werror) \
 	-fstack-protector-strong $(if $(filter __OPTIMIZE__,$(predefined)),$(fortify))

@@ -20,7 +20,7 @@ Source0:        paxos-%{version}.tar.gz
 # The module needs a 64-bit kernel.
 ExcludeArch:    %{ix86} %{arm}
 
-BuildRequires:  gcc
+BuildRequires:  gcc >= 16
 BuildRequires:  make
 BuildRequires:  pkgconfig(blkid)
 BuildRequires:  pkgconfig(jansson)

@@ -35,17 +35,24 @@ struct shell {
 	const char *script;
 };
 
+static const char bash_script[] = {
+#embed "../contrib/completion/bash" suffix(, 0)
+};
+
+static const char zsh_script[] = {
+#embed "../contrib/completion/zsh" suffix(, 0)
+};
+
+static const char fish_script[] = {
+#embed "../contrib/completion/fish" suffix(, 0)
+};
+
 static const struct shell shells[] = {
-	{ "bash", "declare -gA _paxosctl_table=(\n", "\t['%s']='%s'\n", ")\n",
-#include "completion_bash.inc"
-	},
+	{ "bash", "declare -gA _paxosctl_table=(\n", "\t['%s']='%s'\n", ")\n", bash_script },
 	{ "zsh", "#compdef paxosctl\n\ntypeset -gA _paxosctl_table=(\n", "\t'%s' '%s'\n", ")\n",
-#include "completion_zsh.inc"
-	},
+	  zsh_script },
 	{ "fish", "function __paxosctl_table\n\tswitch $argv[1]\n",
-	  "\t\tcase '%s'\n\t\t\techo '%s'\n", "\tend\nend\n",
-#include "completion_fish.inc"
-	},
+	  "\t\tcase '%s'\n\t\t\techo '%s'\n", "\tend\nend\n", fish_script },
 };
 
 /* Two kinds of files are files once. */

@@ -44,6 +44,9 @@ for object in "${objects[@]}"; do
 	ok "$name: the distribution's level is kept" \
 		is 3 fortify_level "$object" CFLAGS="-O2 -Wp,-U_FORTIFY_SOURCE,-D_FORTIFY_SOURCE=3"
 done
+older="gcc -U__GNUC__ -D__GNUC__=15"
+ok "an older compiler is refused" refuses 2 "need GCC 16" compile_command "${objects[0]}" CC="$older"
+ok "make clean accepts it" env -i PATH="$PATH" make -n -s clean CC="$older"
 ok "the modules and the examples have no -Werror" \
 	lacks -Werror cat ../Kbuild ../Makefile examples/Makefile examples/module/{Makefile,Kbuild}
 ok "a kernel with CONFIG_WERROR does not impose it on the modules" survives_config_werror

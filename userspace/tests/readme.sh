@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.." || exit 1
 
 example_compiles() {
 	# shellcheck disable=SC2046 # words
-	gcc -std=gnu11 -Wall -Wextra ${WERROR:+-Werror} -Iinclude/uapi -fsyntax-only \
+	gcc -std=gnu23 -Wall -Wextra ${WERROR:+-Werror} -Iinclude/uapi -fsyntax-only \
 		userspace/examples/propose.c $(pkg-config --cflags libnl-genl-3.0)
 }
 

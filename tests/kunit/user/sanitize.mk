@@ -8,7 +8,7 @@ sanitizers := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-f
 # The flags of the sanitized builds in tests/kunit and tests/sim.  They are the same in both, so
 # that ccache compiles the core only once.  -g1 is enough for stack traces.
 CFLAGS_SANITIZED ?= -O1 -g1
-sanitize = $(CFLAGS_SANITIZED) -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
+sanitize = $(CFLAGS_SANITIZED) -std=gnu23 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
 	-Wno-missing-field-initializers $(if $(filter 1,$(WERROR)),-Werror) $(sanitizers)
 
 # Optimizing the test cases would take longer than running them.

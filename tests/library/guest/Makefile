@@ -4,7 +4,7 @@ CFLAGS ?= -O2 -g
 root := ../../..
 library := $(root)/userspace/lib/libpaxos.a
 link = mkdir -p build && $(root)/tests/lab/link-static \
-	$(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror) \
+	$(CC) $(CFLAGS) -std=gnu23 -Wall -Wextra $(if $(filter 1,$(WERROR)),-Werror) \
 	-I$(root)/include \
 	-o $@ $^ $(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
 

@@ -6,7 +6,7 @@ all: build/holder build/client
 
 build/%: %.c board.c board.h
 	mkdir -p build
-	$(CC) $(CFLAGS) -D_GNU_SOURCE -std=gnu11 -Wall -Wextra -Werror -static -o $@ $< board.c
+	$(CC) $(CFLAGS) -D_GNU_SOURCE -std=gnu23 -Wall -Wextra -Werror -static -o $@ $< board.c
 
 clean:
 	rm -rf build
