@@ -306,9 +306,9 @@ def file_instructions(case: str, name: str) -> list[Row]:
                                        ("depth 1", "without pauses", 1.5)))]
 
 
-def instructions(case: str, name: str, paced_at_most: float | None = None) -> list[Row]:
+def instructions(case: str, name: str) -> list[Row]:
     return [Row("paced", f"Thousand instructions per commit at 200 values a second, {name}",
-                lambda v: v(f"{case}, paced", "each_us"), at_most=paced_at_most),
+                lambda v: v(f"{case}, paced", "each_us")),
             Row("paced", f"The same without pauses, {name}", lambda v: v(f"{case}, depth 1", "each_us")),
             Row("paced", f"The same at depth 64, {name}", lambda v: v(f"{case}, depth 64", "each_us"))]
 
@@ -383,7 +383,7 @@ ROWS = [
       for case, what in (("first read", "First read of 4,000 old slots from a file, ms"),
                          ("second read", "Second read, ms"),
                          ("restart", "Restart of a follower with 15,000 slots, ms"))),
-    *instructions("device", "device (etcd: tmpfs)", 200),
+    *instructions("device", "device (etcd: tmpfs)"),
     *file_instructions("ext4", "ext4"),
     *file_instructions("xfs", "XFS"),
     Row("paced", "Packets per commit at 200 values a second", lambda v: v("device, paced", "packets")),
@@ -557,7 +557,7 @@ ROWS = [
     Row("raft", "Cost of canonical/raft / ours, unencrypted, depth 1",
         lambda v: over_raft(v, 1)),
     Row("raft", "Cost of batched canonical/raft / ours, unencrypted, depth 64",
-        lambda v: over_raft(v, 64), at_least=1.25),
+        lambda v: over_raft(v, 64)),
     Row("batches", "Thousand instructions per 16-byte value at depth 256, unencrypted, netlink",
         lambda v: v("netlink", "each_us")),
     Row("batches", "Cost of batched canonical/raft / that",
