@@ -190,6 +190,11 @@ fi
 %changelog
 * Tue Jan 05 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.8.0-1
 - Several defaults change: read "Upgrade from 0.7.0" in older-versions.md first
+- New groups use log format 6, which 0.7.0 cannot read
+- Hosts compare their logs, and a retry must be the same value
+- Add propose --after, and keep up to 2,048 values in flight on a long path
+- Peers and modules older than 0.7.0 are refused
+- Building the tools needs GCC 16
 
 * Mon Jan 04 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.7.0-1
 - Read older-versions.md first. No format changes
