@@ -38,8 +38,10 @@ copy() { # source destination: with the libraries that a program needs
 	# Ten times as much would be unpacked, and read by each insmod.
 	[[ $1 != *.ko ]] || "${KERNEL_ARCH:+aarch64-linux-gnu-}strip" --strip-debug "$target"
 	[ -f "$1" ] && ldd "$1" >/dev/null 2>&1 || return 0
+	# The guest has no ld.so.conf, so a library from another prefix must be where ld.so searches.
 	for library in $(ldd "$1" | grep -o '/[^ ]*'); do
-		[ -e "$root$library" ] || install -D "$library" "$root$library"
+		[[ $library =~ ^(/usr)?/lib ]] && target=$root$library || target=$root/lib/${library##*/}
+		[ -e "$target" ] || install -D "$library" "$target"
 	done
 }
 
