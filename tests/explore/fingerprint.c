@@ -109,6 +109,7 @@ static void clear_requests(struct paxos_replica *r)
 	CLEAR(r->repair.peer);
 	CLEAR(r->repair.sent_us);
 	CLEAR(r->install.peer);
+	CLEAR(r->install.began_us);
 	CLEAR(r->install.sent_us);
 	if (!r->feeds.active)
 		CLEAR(r->feeds);

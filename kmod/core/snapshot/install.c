@@ -28,6 +28,7 @@ static void begin_install(struct paxos_replica *r, u64 slot, u64 cookie)
 	install->cookie = cookie;
 	install->active = true;
 	install->peer = r->self;
+	install->began_us = r->now_us;
 	install->sent_us = 0;
 	install->refused = 0;
 	install->count = 0;
@@ -183,15 +184,37 @@ static u64 lowest_refusing_trim(const struct paxos_replica *r)
 	return lowest == ~0ull ? 0 : lowest;
 }
 
-/* No peer in contact can supply the table.  Fail the request if the reason is a trim. */
-static void fail_if_trimmed(struct paxos_replica *r, struct paxos_effects *fx)
+/*
+ * Is the slot beyond the log of every member, although the peers in contact have had time to report
+ * it?  A peer that had the slot when it was last heard may return.
+ */
+static bool is_beyond_log(const struct paxos_replica *r)
+{
+	bool informed = r->members == 1;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		if ((i == r->self ? r->commit : r->peer[i].commit) >= r->install.slot)
+			return false;
+		informed |= i != r->self && paxos_in_contact(r, i);
+	}
+	return informed && r->drained_us >= r->install.began_us + paxos_election_us(r);
+}
+
+/* No peer in contact can supply the table.  Fail the request unless waiting may help. */
+static void fail_if_hopeless(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_install *install = &r->install;
-	u64 slot = lowest_refusing_trim(r);
+	u64 trim = lowest_refusing_trim(r);
 
-	if (!slot || !install->cookie || fx->answers == PAXOS_ANSWERS_MAX)
+	if (!install->cookie || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
-	refuse_install(fx, install->cookie, PAXOS_WHY_TRIMMED, slot);
+	if (trim)
+		refuse_install(fx, install->cookie, PAXOS_WHY_TRIMMED, trim);
+	else if (is_beyond_log(r))
+		refuse_install(fx, install->cookie, PAXOS_WHY_NOT_CHOSEN, r->commit);
+	else
+		return;
 	install->active = false;
 }
 
@@ -226,7 +249,7 @@ void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	peer = pick_table_source(r);
 	if (peer < 0) {
-		fail_if_trimmed(r, fx);
+		fail_if_hopeless(r, fx);
 		return;
 	}
 	if (!paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))

@@ -42,6 +42,7 @@ struct paxos_install {
 	u64 slot;
 	u64 cookie;			/* 0: no request waits, as when a node is joining */
 	bool active;			/* the other fields are valid */
+	u64 began_us;
 	u8 peer;			/* the member asked last; at first, this node */
 	u64 sent_us;			/* when it was asked; 0: the next request is due at once */
 	u32 refused;			/* mask of the members that refused or sent a bad table */

@@ -741,6 +741,50 @@ static void who_does_not_answer_is_not_waited_for(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, lab->node[C].replica->install.active);
 }
 
+/* For @ms, peer @from reports @commit, and C gets no answer. */
+static void expect_waiting(struct lab *lab, u8 from, u64 commit, u32 ms)
+{
+	for (; ms; ms -= 100) {
+		KUNIT_EXPECT_EQ(lab->test, lab->node[C].answers, 0);
+		trimmed(lab, from, 0, commit);
+		lab_tick(lab, C, 100);
+	}
+}
+
+static void a_snapshot_beyond_the_log_is_refused(struct kunit *test)
+{
+	struct lab *lab = trimmer(test);
+
+	lab_tick(lab, C, 5000);
+	lab_install(lab, C, 51, 9);
+	expect_waiting(lab, A, 50, 1000);
+	expect_answer(lab, C, 9, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_CHOSEN, 0);
+	KUNIT_EXPECT_FALSE(test, lab->node[C].replica->install.active);
+}
+
+static void a_snapshot_waits_for_an_absent_peer(struct kunit *test)
+{
+	struct lab *lab = trimmer(test);
+	u32 i;
+
+	lab_tick(lab, C, 5000);
+	lab_install(lab, C, 50, 9);
+	for (i = 0; i < 30; i++)
+		lab_tick(lab, C, 100);
+	trimmed(lab, B, 0, 50);
+	expect_waiting(lab, A, 49, 3000);
+	KUNIT_EXPECT_TRUE(test, lab->node[C].replica->install.active);
+}
+
+static void a_sole_member_refuses_a_snapshot_beyond_its_log(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 1, paxos_bit(A));
+
+	lab_install(lab, A, 50, 9);
+	lab_live(lab, 1100);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 9)->why, PAXOS_WHY_NOT_CHOSEN);
+}
+
 /* What the node has itself needs no table; below its own trim point there is none. */
 static void a_snapshot_of_what_is_known_is_no_matter(struct kunit *test)
 {
@@ -1004,6 +1048,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_table_comes_in_pieces),
 	KUNIT_CASE(a_snapshot_below_every_trim_point_is_refused),
 	KUNIT_CASE(who_does_not_answer_is_not_waited_for),
+	KUNIT_CASE(a_snapshot_beyond_the_log_is_refused),
+	KUNIT_CASE(a_snapshot_waits_for_an_absent_peer),
+	KUNIT_CASE(a_sole_member_refuses_a_snapshot_beyond_its_log),
 	KUNIT_CASE(a_snapshot_of_what_is_known_is_no_matter),
 	KUNIT_CASE(a_snapshot_said_twice_is_answered_when_durable),
 	KUNIT_CASE(a_snapshot_that_is_overtaken_is_done),

@@ -81,7 +81,8 @@ refusals_name_their_cause() {
 		refuses 2 'node 2 is not a voter' px 1 member replace kv 2 1 &&
 		refuses 5 'no such member' px 1 member replace kv 1 9 &&
 		refuses 2 'slot 9999 is not chosen and durable here yet' px 1 trim kv 9999 &&
-		refuses 4 'no reachable peer can serve slot 9999' px 1 -t 0.3 snapshot-installed kv 9999
+		refuses 4 'no reachable peer can serve slot 9999' px 1 -t 0.3 snapshot-installed kv 9999 &&
+		refuses 2 'slot 9999 is not chosen and durable on any' px 1 snapshot-installed kv 9999
 }
 
 leads_and_is_removed() {
