@@ -173,6 +173,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		.commit = r->commit,
 		.durable = r->journal.commit.durable,
 		.delivered = r->delivered,
+		.last_value = r->table.last_value,
 		.config = r->table.newest.slot,
 		.governs = paxos_newest_governs(r),
 		.wide = r->table.widened,
@@ -223,6 +224,7 @@ bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view
 	v->commit = r->commit;
 	v->durable = r->journal.commit.durable;
 	v->delivered = r->delivered;
+	v->last_value = r->table.last_value;
 	v->pipeline = paxos_replica_pipeline(r);
 	v->open = v->open > r->commit ? v->open : 0;
 	v->peer[r->self].commit = r->commit;

@@ -63,6 +63,7 @@ static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *te
 	u64 through;
 
 	look(lab);
+	KUNIT_EXPECT_GE(test, in->last_value, 1);
 	through = next_step();
 	KUNIT_ASSERT_TRUE(test, through);
 	KUNIT_ASSERT_TRUE(test, paxos_journal_trim_worthwhile(disks[A].journal, through,
@@ -95,6 +96,20 @@ static void a_tie_breaker_with_a_low_journal_asks_for_everything(struct kunit *t
 	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 8);
 	in->saved.slot[0] = 8;
 	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 0);
+}
+
+static void retain_keeps_the_last_value_until_space_runs_out(struct kunit *test)
+{
+	new_group();
+	in->last_value = 2000;
+	KUNIT_EXPECT_EQ(test, next_step(), 1999);
+	in->trim = 1999;
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	in->trim_due = true;
+	KUNIT_EXPECT_EQ(test, next_step(), 3500);
+	in->trim_due = false;
+	in->trim = 2000;
+	KUNIT_EXPECT_EQ(test, next_step(), 4000);
 }
 
 static void fall_behind(void)
@@ -479,6 +494,7 @@ static void after_trimming_everything_replay_begins_at_the_table(struct kunit *t
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_claim_that_barely_moves_causes_no_trim),
 	KUNIT_CASE(a_huge_retain_does_not_overflow),
+	KUNIT_CASE(retain_keeps_the_last_value_until_space_runs_out),
 	KUNIT_CASE(an_exclusive_group_ignores_a_trim_that_a_peer_requests),
 	KUNIT_CASE(an_exclusive_group_follows_its_checkpoints),
 	KUNIT_CASE(repeated_skips_approach_the_end_but_pass_no_claim),
