@@ -284,6 +284,7 @@ static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v
 {
 	int leader = paxos_leader(r), relay = paxos_pending_next_hop(r);
 	u16 other = relay < 0 ? 0 : paxos_ballot_node(r->peer[relay].leader_ballot);
+	u64 silent_us = port_max(r->election.leader_heard_us, r->history.started_us);
 
 	if (paxos_is_basic(r))
 		return 0;
@@ -293,8 +294,8 @@ static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v
 		return 0;
 	} else if (other && other != r->member[relay].node &&
 		   r->peer[relay].heard_us >
-		   r->election.leader_heard_us + paxos_election_us(r) + paxos_heartbeat_us(r)) {
-		/* The relay heard the leader after this node last did. */
+		   silent_us + paxos_election_us(r) + paxos_heartbeat_us(r)) {
+		/* The relay heard the leader after this node last did, or started. */
 		append(v, "this node receives nothing from the leader, node %u", other);
 	} else {
 		append(v, "no leader yet: an election is in progress");

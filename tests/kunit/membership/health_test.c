@@ -292,6 +292,19 @@ static void a_follower_does_not_hear_the_leader(struct kunit *test)
 	expect_relayed(test, paxos_bit(C), 0);
 }
 
+static void a_restarted_node_does_not_blame_its_link_at_once(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_live(lab, 3000);
+	lab->cut[A] = paxos_bit(C);
+	lab_restart(lab, C);
+	lab_live(lab, 500);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->reason_code, PAXOS_REASON_NO_LEADER);
+	lab_live(lab, 1500);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->reason_code, PAXOS_REASON_LEADER_UNREACHABLE);
+}
+
 static void a_link_is_down_in_both_directions(struct kunit *test)
 {
 	expect_relayed(test, paxos_bit(C), paxos_bit(A));
@@ -353,6 +366,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_learner_sees_that_one_voter_connects_the_others),
 	KUNIT_CASE(a_new_voter_must_reach_the_remaining_ones),
 	KUNIT_CASE(a_probe_changes_nothing),
+	KUNIT_CASE(a_restarted_node_does_not_blame_its_link_at_once),
 	KUNIT_CASE(the_leader_does_not_hear_a_follower),
 	KUNIT_CASE(a_follower_does_not_hear_the_leader),
 	KUNIT_CASE(a_link_is_down_in_both_directions),
