@@ -154,6 +154,13 @@ ok "nothing acknowledged is lost" holds_all 3
 
 has_size() { is $(($2 << 20)) json_value ring_bytes "$(with_conf "$1" resize --size "$2M" -j)"; }
 
+healthy_after_resize() {
+	local size
+	for size in 62 63 64; do
+		has_size 1 $size && px 1 status kv --check || return
+	done
+}
+
 fill() { # node count: values of 16 KiB
 	lines_of "$(printf '%016384d' 0)" "$2" | px "$1" -t 10 propose kv --lines >/dev/null
 }
@@ -259,6 +266,7 @@ for step in format wait stop extend copy; do
 		under_load 1 grown_device_survives $step $((mib -= 1))
 done
 ok "a wrapped journal grows to its whole block device" with_conf 3 resize
+ok "a node is healthy once resize ends" healthy_after_resize
 ok "the logs are the same" same_logs 3
 for host in 1 2 3; do ok "node $host has every acknowledged value" holds_all $host; done
 ok "a full file system does not lead to advice to shrink" \

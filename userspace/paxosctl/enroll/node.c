@@ -65,3 +65,18 @@ int node_start(const struct conf *conf, struct ipc_status *status)
 	}
 	return code;
 }
+
+int node_rejoin(const struct conf *conf, struct ipc_status *status)
+{
+	uint64_t end_us = now_us() + 3000ull * status->election_ms;
+	bool running = true;
+	int code = EXIT_DONE;
+
+	while (!code && running && now_us() < end_us && status->state != PAXOS_STATE_SUSPENDED &&
+	       (status->state != PAXOS_STATE_OK ||
+		(!status->leader && status->mode != PAXOS_MODE_BASIC))) {
+		usleep(POLL_MS * 1000);
+		code = node_look(conf, status, &running);
+	}
+	return code;
+}

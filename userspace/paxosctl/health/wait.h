@@ -12,8 +12,9 @@ int wait_for(struct ipc *ipc, const char *group, const char *what, int default_m
 	     struct ipc_status *status);
 /*
  * Like "safe-to-stop", but also ends once @stalled has held for two election timeouts, or holds at
- * the timeout.
+ * the timeout.  A @preliminary wait, which another follows, gives failed links no time to show.
  */
-int wait_to_stop(struct ipc *ipc, const char *group, bool (*stalled)(const struct ipc_status *));
+int wait_to_stop(struct ipc *ipc, const char *group, bool preliminary,
+		 bool (*stalled)(const struct ipc_status *));
 
 #endif

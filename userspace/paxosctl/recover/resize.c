@@ -110,7 +110,7 @@ static bool is_stalled_by_space(const struct ipc_status *status)
 	       ((full && status->quorum.tolerance < 0) || machine_lacks_space(status));
 }
 
-static int await_safe_stop(struct resize *resize, const char *name, const char *text)
+static int await_safe_stop(struct resize *resize, bool preliminary)
 {
 	int code = node_look(&resize->conf, &resize->status, &resize->running);
 
@@ -124,9 +124,13 @@ static int await_safe_stop(struct resize *resize, const char *name, const char *
 		const char *outer = output_context("the node must restart, and only --force accepts an outage: ");
 		struct ipc *ipc = ipc_get(&code);
 
-		step_wait(name, "%s", text);
+		if (preliminary)
+			step_wait("check", "checking that the node can be stopped");
+		else
+			step_wait("wait", "waiting until the node is safe to stop");
 		if (ipc)
-			code = wait_to_stop(ipc, resize->conf.group, is_stalled_by_space);
+			code = wait_to_stop(ipc, resize->conf.group, preliminary,
+					    is_stalled_by_space);
 		output_context(outer);
 	}
 	return code;
@@ -134,7 +138,7 @@ static int await_safe_stop(struct resize *resize, const char *name, const char *
 
 static int stop_safely(struct resize *resize)
 {
-	int code = await_safe_stop(resize, "wait", "waiting until the node is safe to stop");
+	int code = await_safe_stop(resize, false);
 
 	if (code || !resize->running)
 		return code;
@@ -205,7 +209,7 @@ static int check_growth(struct resize *resize)
 	if (added && added < PAXOS_RING_TAIL)
 		return fail(EXIT_REFUSED, "a journal must grow by at least %u bytes",
 			    PAXOS_RING_TAIL);
-	code = await_safe_stop(resize, "check", "checking that the node can be stopped");
+	code = await_safe_stop(resize, true);
 	if (code)
 		return code;
 	return resize->running ? device_check_not_reused(resize->path) : open_source(resize);
@@ -473,8 +477,9 @@ static int change_and_start(struct resize *resize)
 	/* After a failure too, the file names a journal from which the node can start. */
 	strcpy(path, conf->path);
 	started = conf_read(path, conf) ?: node_start(conf, &resize->status);
-	if (code || started)
-		return code ?: started;
+	code = code ?: started ?: node_rejoin(conf, &resize->status);
+	if (code)
+		return code;
 	if (status->state == PAXOS_STATE_SUSPENDED || status->state == PAXOS_STATE_FORGOTTEN)
 		return fail(EXIT_UNHEALTHY, "the node does not run: %s", status->reason);
 	return step_finish(json_pack("{s:s,s:i,s:o,s:I}", "group", conf->group,
