@@ -277,7 +277,7 @@ static void why_text(const struct paxos_request *request, char *text)
 		break;
 	case PAXOS_WHY_NO_ANSWER:
 		set_text(text,
-			 "node %u does not respond; check that it is at that address with --join",
+			 "node %u does not respond; start it at that address, as paxosctl join does",
 			 refused_node(request));
 		break;
 	case PAXOS_WHY_OLDER:

@@ -59,7 +59,7 @@ unterminated_file() {
 		echo 0 >>/tmp/input && stream 2 --client 12 &&
 		is "open 1 open 2 open 1 open 20" eval 'logged 1 open | xargs' &&
 		printf 'open 3\0open' |
-		refuses 2 ">>FILE); at least the first 1 lines are chosen; repeat the same input, unless 512" \
+		refuses 2 ">>FILE); at least the first 1 lines are chosen; then repeat the run, unless 512" \
 			px 1 propose kv -z --client 13
 }
 

@@ -59,7 +59,7 @@ int condition_report(const struct pipeline *pipeline, const struct flight *fligh
 	if (flight->error != ESTALE)
 		return EXIT_DONE;
 	return fail(outcome_status(ESTALE), "outcome unknown: the log has not reached slot %" PRIu64
-		    ", or may have forgotten an attempt of client %" PRIu64
-		    "; the next value after that slot is the winner: see paxosctl learn %s",
+		    ", or no longer knows this sequence number of client %" PRIu64
+		    "; any next value after that slot is the winner: see paxosctl learn %s; if there is none, use a new client id",
 		    pipeline->after, pipeline->client, pipeline->group);
 }

@@ -26,7 +26,8 @@ static const struct result {
 	{ EOPNOTSUPP, OUTCOME_NEVER,
 	  "order and conditions need a newer log format: run paxosctl upgrade finalize" },
 	{ EEXIST, OUTCOME_NEVER,
-	  "the value differs from the one that this client has proposed with its sequence number" },
+	  "the value differs from the one that this client has proposed with its sequence number; "
+	  "a new value needs a new number or client id" },
 	{ EBADSLT, OUTCOME_NEVER, "the log's last value is in another slot" },
 	{ ETIMEDOUT, OUTCOME_UNKNOWN, MAY_BE_CHOSEN },
 	{ ESHUTDOWN, OUTCOME_UNKNOWN, "the group was stopped before it replied: " MAY_BE_CHOSEN },

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "../commands.h"
+#include "../core.h"
 #include "../health/queued.h"
 #include "condition.h"
 #include "interrupt.h"
@@ -161,10 +162,12 @@ static void on_done(void *context, const struct flight *flight)
 static int fail_client(const struct propose *propose, int code, const char *text)
 {
 	const struct flight *failed = &propose->failed;
-	const char *advice = failed->error == EMSGSIZE ?
-			     "shorten or remove that line, and repeat the run" :
-			     "repeat the same input";
+	const char *advice = "repeat the same input";
 
+	if (failed->error == EMSGSIZE)
+		advice = "shorten or remove that line, and repeat the run";
+	else if (!failed->error && propose->input.error == ENODATA)
+		advice = "then repeat the run";
 	if (propose->stream.differs)
 		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, but do not repeat this run: "
 			    STREAM_RIVAL, text, propose->prefix);
@@ -349,7 +352,7 @@ static const struct option_row propose_options[] = {
 	{ "client", "ID", "make a retry safe; needs --lines or --seq",
 	  AS_NUMBER(pipeline.client, 1, UINT64_MAX) },
 	{ "seq", "N", "a number that rises with each new value; repeat it only in a retry",
-	  AS_NUMBER(pipeline.sequence, 1, UINT64_MAX) },
+	  AS_NUMBER(pipeline.sequence, 1, PAXOS_SLOT_LIMIT) },
 	{ "after", "SLOT", "append only if the last value is in SLOT; 0: if there is none",
 	  AS_NUMBER(pipeline.after, 0, PAXOS_AFTER_MAX) },
 	{ 0 },
