@@ -29,8 +29,8 @@ distribution() {
 	esac
 }
 
-# The distribution's kernel sources, and modules for them, need the distribution's compiler.
-use_kernel_compiler() {
+# For the distribution's kernel sources, modules for them, and older releases of the tools.
+use_distribution_compiler() {
 	[[ $PATH = /usr/lib/ccache:* ]] && PATH=/usr/lib/ccache:/usr/bin:$PATH || PATH=/usr/bin:$PATH
 }
 

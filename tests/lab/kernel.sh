@@ -257,7 +257,7 @@ source_version() {
 	stat -Lc %s-%Y "$tarball"
 }
 
-use_kernel_compiler
+use_distribution_compiler
 "$lab/check-host"
 
 # lab/coverage runs the usual parts on the only kernel that has gcov.

@@ -47,7 +47,7 @@ static bool parse_host6(char *host, struct sockaddr_in6 *address)
 bool address_parse(const char *text, union address *address)
 {
 	char host[ADDRESS_TEXT_MAX];
-	union address parsed = { 0 };
+	union address parsed = {};
 	const char *colon = strrchr(text, ':');
 	size_t length;
 

@@ -23,5 +23,8 @@ recent := $(shell printf '\043if __GNUC__ >= 16 || __clang_major__ >= 22\nyes\n\
 standard = $(if $(recent),-std=gnu23,$(error the tools need GCC 16 or clang 22, but $(CC) is version \
 	$(shell $(CC) -dumpversion); put a newer one first in PATH, or set CC))
 
-override CFLAGS += $(standard) $(WARNINGS) $(if $(filter 1,$(WERROR)),-Werror) \
+# Without this, GCC's initializers leave padding and the rest of a union undefined.
+zeroes := $(if $(filter __clang__,$(predefined)),,-fzero-init-padding-bits=all)
+
+override CFLAGS += $(standard) $(zeroes) $(WARNINGS) $(if $(filter 1,$(WERROR)),-Werror) \
 	-fstack-protector-strong $(if $(filter __OPTIMIZE__,$(predefined)),$(fortify))

@@ -37,6 +37,8 @@ for object in "${objects[@]}"; do
 	name=${object%:*}/Makefile
 	ok "$name: a user's build has no -Werror" lacks -Werror compile_command "$object"
 	ok "$name: WERROR=1 adds it" fails_on_warnings "$object" WERROR=1
+	ok "$name: initializers clear whole unions" \
+		refuses 0 -fzero-init-padding-bits=all compile_command "$object"
 	ok "$name: _FORTIFY_SOURCE is 2 if the compiler sets no level" \
 		is 2 fortify_level "$object" CC="gcc -U_FORTIFY_SOURCE"
 	ok "$name: the compiler's level is kept" \
@@ -45,7 +47,7 @@ for object in "${objects[@]}"; do
 		is 3 fortify_level "$object" CFLAGS="-O2 -Wp,-U_FORTIFY_SOURCE,-D_FORTIFY_SOURCE=3"
 done
 older="gcc -U__GNUC__ -D__GNUC__=15"
-ok "an older compiler is refused" refuses 2 "need GCC 16" compile_command "${objects[0]}" CC="$older"
+ok "an older compiler is refused" refuses 2 "need GCC 16" make -n -B -s "${objects[0]#*:}" CC="$older"
 ok "make clean accepts it" env -i PATH="$PATH" make -n -s clean CC="$older"
 ok "the modules and the examples have no -Werror" \
 	lacks -Werror cat ../Kbuild ../Makefile examples/Makefile examples/module/{Makefile,Kbuild}

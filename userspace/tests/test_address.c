@@ -29,7 +29,7 @@ static bool is_refused(const char *text)
 
 int main(void)
 {
-	union address address = { 0 };
+	union address address = {};
 	char text[ADDRESS_TEXT_MAX], longer[2 * ADDRESS_TEXT_MAX];
 
 	tap_ok(comes_back("10.0.0.1:7400"), "an IPv4 address comes back as written");
@@ -45,7 +45,7 @@ int main(void)
 	       "an IPv4 address is a sockaddr_in");
 	tap_ok(address_parse("[::1]:5", &address) && address_size(&address) == 28,
 	       "an IPv6 address is a sockaddr_in6");
-	address = (union address) { 0 };
+	address = (union address) {};
 	tap_ok(!strcmp(address_print(&address, text), "-"), "no address prints as a dash");
 
 	tap_ok(strstr(address_hint("db-1.example:7400"), "not a host name") &&

@@ -252,7 +252,7 @@ bool host_is_copy(const struct host *host)
 union address host_route_to(const union address *to, in_port_t port)
 {
 	int fd = to->family ? socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
-	union address found = { .v6 = { 0 } }, from;
+	union address found = {}, from;
 	const int lasting = IPV6_PREFER_SRC_PUBLIC;
 	socklen_t size = sizeof(from);
 

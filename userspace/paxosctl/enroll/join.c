@@ -92,7 +92,7 @@ static int configure(struct host *host, uint16_t node, const char *why)
 		keep_details(&peer[i], &host->conf);
 		keep_details(&peer[i], &host->list);
 		if (!host->own.second.family)
-			peer[i].second = (union address) { .v6 = { 0 } };
+			peer[i].second = (union address) {};
 	}
 	memcpy(layout.cluster, roster->answer.cluster, sizeof(layout.cluster));
 	code = host_set_up(host, &layout, peer, roster->members, why);

@@ -32,7 +32,7 @@ void overhear_begin(struct overhearing *overhearing, const union address *listen
 /* Returns false if no datagram is queued. */
 static bool receive(struct overhearing *overhearing, struct roster *roster)
 {
-	union address source = { .v6 = { 0 } };
+	union address source = {};
 	socklen_t size = sizeof(source);
 	uint32_t magic = 0;
 

@@ -64,7 +64,7 @@ void roster_add_peers(struct roster *roster, const struct conf *conf)
 
 static union address address_of(const struct paxos_join_address *wire)
 {
-	union address address = { .v6 = { 0 } };
+	union address address = {};
 
 	if (wire->family == 4) {
 		address.v4.sin_family = AF_INET;

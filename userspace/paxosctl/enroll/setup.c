@@ -147,7 +147,7 @@ union address host_wildcard(const struct host *host, const struct conf_peer *pee
 			    unsigned int peers)
 {
 	const struct conf_peer *own = &host->own;
-	union address any = { .v6 = { 0 } };
+	union address any = {};
 	sa_family_t family = own->own_family ?: AF_INET;
 
 	for (unsigned int i = 0; i < peers; i++)

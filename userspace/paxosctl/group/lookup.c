@@ -137,7 +137,7 @@ int lookup_members(struct lookup *lookup, const char *text)
 static union address listed_address(const struct ipc_status *status)
 {
 	struct conf *conf = must(malloc(sizeof(*conf)));
-	union address address = { 0 };
+	union address address = {};
 	char path[PATH_MAX];
 
 	if (!address_is_host(&status->listen) && restart_find_file(status, path) &&

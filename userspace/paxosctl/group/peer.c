@@ -31,7 +31,7 @@ const char *addresses_print(const union address *first, const union address *sec
 static int peer_add_run(const struct args *args)
 {
 	char text[ADDRESS_TEXT_MAX], both[ADDRESSES_TEXT_MAX];
-	union address address, second = { .v6 = { 0 } };
+	union address address, second = {};
 	struct ipc_status status;
 	bool answers = true;
 	uint16_t node;

@@ -107,7 +107,7 @@ static void advertise(int ndp, const struct floating_link *link, const struct in
 		unsigned char mac[ETH_ALEN];
 	} body = { .advert.nd_na_target = *target, .option = { ND_OPT_TARGET_LINKADDR, 1 } };
 	struct in6_pktinfo from = { *target, link->index };
-	union control control = { 0 };
+	union control control = {};
 	struct iovec data = { &body, sizeof(body) };
 	struct msghdr message = {
 		.msg_name = &to, .msg_namelen = sizeof(to),

@@ -581,7 +581,7 @@ static int configure(struct recovery *recovery)
 
 static union address address_of(const struct paxos_endpoint *endpoint)
 {
-	union address address = { .v6 = { 0 } };
+	union address address = {};
 
 	address.family = endpoint->family == 6 ? AF_INET6 : AF_INET;
 	address.v4.sin_port = htons(endpoint->port);
