@@ -28,3 +28,6 @@ zeroes := $(if $(filter __clang__,$(predefined)),,-fzero-init-padding-bits=all)
 
 override CFLAGS += $(standard) $(zeroes) $(WARNINGS) $(if $(filter 1,$(WERROR)),-Werror) \
 	-fstack-protector-strong $(if $(filter __OPTIMIZE__,$(predefined)),$(fortify))
+
+# Packages find their debug symbols by the build id, which not every GCC adds by default.
+override LDFLAGS += -Wl,--build-id
