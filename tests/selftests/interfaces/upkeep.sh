@@ -276,9 +276,12 @@ ok "another node's disk is not overwritten" \
 	refuses 2 'is in use' with_conf 2 resize "$(disk_of 3)"
 ok "inspect takes a configuration file" with_conf 1 inspect
 
+# A journal is filling after 385 values, and its margin takes up to 192 more that are in flight.
+overfill() { px 1 leader transfer kv 2 && ! fill 1 800; }
+
 grows_when_full() {
 	local i
-	! fill 1 400 && comes_true 30 refuses 4 '' px 1 status kv --check || return
+	overfill && comes_true 30 refuses 4 '' px 1 status kv --check || return
 	px 1 status kv | grep -F "paxosctl resize $(conf 1) --size 32M" &&
 		lacks 'tolerance -' px 1 status kv || return
 	for i in 1 2 3; do has_size $i 32 || return; done
@@ -286,7 +289,7 @@ grows_when_full() {
 }
 
 keeps_a_node_without_key() {
-	! fill 1 400 && comes_true 30 says -2 field 1 tolerance &&
+	overfill && comes_true 30 says -2 field 1 tolerance &&
 		mv "$(key_of 1)" /tmp/moved.key || return
 	refuses 4 'would not return after a stop: cannot open' with_conf 1 resize --size 32M &&
 		is 1 field 1 incarnation && mv /tmp/moved.key "$(key_of 1)"
