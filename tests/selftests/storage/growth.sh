@@ -59,14 +59,15 @@ on_loop_device() { # [size of the file system]
 		create_on /dev/loop7 && truncate -s 2G $file && losetup -c /dev/loop7
 }
 
-# Prints the milliseconds from the step "stop" until the end of the command.
+# Prints the milliseconds from the step "stop" until the node runs again.
 stopped_ms() { # MiB
-	local line stopped
+	local line stopped running
 	while read -r line; do
 		echo "$line" >&2
 		[[ $line != stop:* ]] || stopped=${EPOCHREALTIME/./}
+		[[ $line != rejoin:* ]] || running=${EPOCHREALTIME/./}
 	done < <(resize --size "$1M" 2>&1)
-	echo $(((${EPOCHREALTIME/./} - ${stopped:?}) / 1000))
+	echo $(((${running:?} - ${stopped:?}) / 1000))
 }
 
 stops_briefly() { # kind, added MiB

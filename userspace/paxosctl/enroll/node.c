@@ -72,6 +72,7 @@ int node_rejoin(const struct conf *conf, struct ipc_status *status)
 	bool running = true;
 	int code = EXIT_DONE;
 
+	step_wait("rejoin", "waiting until the node knows the leader");
 	while (!code && running && now_us() < end_us && status->state != PAXOS_STATE_SUSPENDED &&
 	       (status->state != PAXOS_STATE_OK ||
 		(!status->leader && status->mode != PAXOS_MODE_BASIC))) {
