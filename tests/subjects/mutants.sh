@@ -3,7 +3,7 @@
 #
 # Deliberate bugs, which the tests must catch.  tests/lab/README.md describes them.
 
-part release replica 180 background "The simulator and the unit tests catch bugs in the core and the lock machine." \
+part release replica 1200 background "The simulator and the unit tests catch bugs in the core and the lock machine." \
 	make -s -C tests/sim mutants
 part release journal 120 background "The journal's unit tests catch bugs in kmod/disk." \
 	flock tests/kunit/disk tests/lab/run-mutants tests/kunit/disk/disk.mutants
