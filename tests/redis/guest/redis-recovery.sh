@@ -25,9 +25,11 @@ rejoins_by_claim() {
 		redis_logged 3 "loaded a peer's snapshot"
 }
 
+# Only one host runs Redis, so by default the others would keep the second copy of every slot.
 reload_with_retain() { # host
 	write_conf "$1" 1 2 3 &&
-		sed -i "1a retain = 100\ngid = $redis_users\ngid-snapshots = yes" "$(conf "$1")" &&
+		sed -i "1a retain = 100\nsingle-copy = allow\ngid = $redis_users\ngid-snapshots = yes" \
+			"$(conf "$1")" &&
 		px "$1" up --reload "$(conf "$1")"
 }
 
@@ -42,8 +44,8 @@ retain_enabled_later() {
 
 skipped_ahead() {
 	stop_node 3 && values 1 3000 && has_count 1 20 && saved 1 &&
-		options="$options --retain 100" start_node 3 3 && comes_true 60 trimmed_past 3 3000 &&
-		serve 3 && has_count 3 20
+		options="$options --retain 100 --single-copy allow" start_node 3 3 &&
+		comes_true 60 trimmed_past 3 3000 && serve 3 && has_count 3 20
 }
 
 survives_module_reload() {
