@@ -25,9 +25,10 @@ keeps_order() { # node disturbance option...
 	netem 3 off && [ $status = 0 ] && is_input 3 "$name"
 }
 
+# The kill comes before the second commit, because two windows hold nearly all of the input.
 repeats_after_kill() {
 	local count
-	input killed 2500 && netem 3 delay 5ms || return
+	input killed 2500 && netem 3 delay 20ms || return
 	spawn 2 -b propose kv --lines --client 7 </tmp/input >/tmp/slots
 	until [ -s /tmp/slots ]; do usleep 20000; done
 	usleep 30000 && kill -9 $!
