@@ -337,10 +337,10 @@ static void test_resumed_streams(void)
 	     "1\n2\n" WARNS "1 further values are chosen*\n", .input = "a\nb\nc\n",
 	     .result['b'] = EALREADY);
 	CASE("an incomplete line from a pipe is held back", CLIENT, 2,
-	     "*no ending*a newline (echo >>FILE); at least the first 1 lines are chosen; repeat*\n",
+	     "*no ending*a newline (echo >>FILE); at least the first 1 lines are chosen; then repeat*\n",
 	     .log = "a", .input = "a\nb", .calls = "barrier a1! ");
 	CASE("so is that of a file, after the earlier lines", CLIENT, 2,
-	     "1\n*no ending*; at least the first 1 lines are chosen; repeat the same*\n",
+	     "1\n*no ending*; at least the first 1 lines are chosen; then repeat the run*\n",
 	     .input = "a\nb", .file = true, .calls = "barrier a1! ");
 	CASE("without a client id, the last line needs no ending", LINES, 0, "1\n2\n",
 	     .input = "a\nb", .file = true);

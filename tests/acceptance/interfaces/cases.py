@@ -482,7 +482,7 @@ STORY = [
     "first_is 1 4",
     (1, "learn kv --from 1", 5, "slot 1 is trimmed; the oldest is 4"),
     (1, "snapshot-installed kv 0", 1, "not a slot"),
-    (1, "snapshot-installed kv 999999", 4, "can serve slot 999999"),
+    (1, "snapshot-installed kv 999999", 2, "slot 999999 is not chosen"),
     (1, "snapshot-installed kv 4", 0, {"group": "kv", "installed": int, "first": int}),
     (1, "snapshot-installed kv 4 --force", 0, {"group": "kv", "installed": int, "first": int}),
     "(sleep 1; px 1 trim kv 6) >/dev/null 2>&1 &",
