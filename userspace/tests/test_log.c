@@ -436,13 +436,12 @@ static void test_conditions(void)
 	     "*module is too old for --after*\n", .log = "a", .calls = "");
 }
 
+static const int signals[] = { SIGINT, SIGTERM, SIGHUP, SIGPIPE };
+
 static void test_prefixes(void)
 {
-	static const int signals[] = { SIGINT, SIGTERM, SIGHUP, SIGPIPE };
-
 	reset_node(5);
 	for (unsigned int i = 0; i < 4; i++) {
-		signal(signals[i], SIG_DFL);
 		CASE("a signal ends the process after a report of the prefix", LINES, -signals[i],
 		     "1\n*; the first 1 lines are chosen, and up to 2 more may follow them in order\n",
 		     .input = "a\nb\nc\n", .result['b' ... 'c'] = NO_REPLY, .signal = signals[i],
@@ -620,6 +619,9 @@ int main(void)
 {
 	calls = mmap(NULL, TEXT_MAX, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	setenv("TZ", "EET-2", 1);
+	/* A background job or nohup inherits some of them as ignored. */
+	for (unsigned int i = 0; i < 4; i++)
+		signal(signals[i], SIG_DFL);
 	test_resumed_streams();
 	test_checked_streams();
 	test_conditions();
