@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # Whole netlink replies and events, and each refusal with its text, without the checks and defaults
-# of paxosctl.  See programs/ask.c.  Groups a, b and c are the nodes 1 to 3 of one cluster.
+# of paxosctl.  See programs/ask.c.  Groups a, b and c are the nodes 1 to 3 of one cluster,
+# and d is a lone voter.
 
 ask() { at 9 /selftests/ask; }
 
@@ -44,13 +45,14 @@ bad_groups() {
 	EOF
 }
 
-format_three() {
+format_four() {
 	local options
 	options="--cluster $(</proc/sys/kernel/random/uuid) --size 16M --force"
 	ip netns add n9 && at 9 ip link set lo up && paxosctl -B - <<-EOF
 	format $(disk_of 1) $options --node 1 --voters 1,2
 	format $(disk_of 2) $options --node 2 --voters 1,2
 	format $(disk_of 3) $options --node 3 --join
+	format $(disk_of 4) $options --node 4 --voters 4
 	EOF
 }
 
@@ -197,12 +199,21 @@ queued_commands() {
 	finalize group=a => $succeeded
 	claim_del group=a claim=x => group=a result{ cookie=0 error=2 message=no such claim: x } ok
 	member_change group=a member_op=3 node=9 => group=a result{ cookie=0 error=2 message=no ... } ok
-	send propose group=b $(batch 256)
-	message => group=b $(results_of 256 "$chosen_result")
-	message => ok
 	post barrier group=a
 	message => ${succeeded% ok}
 	nothing
+	EOF
+}
+
+# With a peer, the long round trips of a busy emulator could make this batch widen the log.
+largest_batch() {
+	ask <<-EOF
+	$(add_node d 4)
+	until status group=d => ... role=3 state=3 ...
+	send propose group=d $(batch 256)
+	message => group=d $(results_of 256 "$chosen_result")
+	message => ok
+	group_del group=d
 	EOF
 }
 
@@ -361,13 +372,14 @@ full_queues() {
 	EOF
 }
 
-ok "replies: format three disks" format_three
+ok "replies: format four disks" format_four
 ok "replies: GROUP_ADD checks each attribute, up to its limits" bad_groups
 ok "replies: the table of peers is bounded, and dumped whole" many_peers
 ok "replies: the status, counters and events of a node that waits for another" lone_node
 ok "replies: malformed commands are refused, and the text says why" bad_commands
 ok "replies: a peer's status and reports, and the entries of the log" two_voters
 ok "replies: a queued command is acknowledged after its only reply" queued_commands
+ok "replies: that reply holds all results of the largest batch" largest_batch
 ok "replies: a failed condition, a retry with another value, and the stream checksum" verdicts
 ok "replies: a full socket loses no acknowledgment, and none overtakes its results" full_socket
 ok "replies: events and stray datagrams of a node that joins and is removed" third_node
