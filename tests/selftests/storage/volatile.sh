@@ -250,6 +250,11 @@ keeps_running() { # warning, device, set-up...
 		holds one
 }
 
+refused_before_formatting() {
+	refuses 4 'has 1 voter' paxosctl resize solo /mnt/new.img >/tmp/output &&
+		lacks formatting cat /tmp/output && [ ! -e /mnt/new.img ]
+}
+
 moves_away() { paxosctl resize solo /mnt/new.img --force && holds one; }
 
 recovers_in_place() {
@@ -277,6 +282,7 @@ if thorough; then
 	ok "its journal can grow" paxosctl resize solo --size 17M --force
 	ok "it can be recovered in place" recovers_in_place
 fi
+ok "a move that needs --force is refused before it formats" refused_before_formatting
 ok "it can be moved to a disk" moves_away
 if thorough; then
 	ok "a node on a loop device with an offset starts too" \

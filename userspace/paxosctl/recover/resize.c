@@ -377,13 +377,15 @@ static int close_destination(struct resize *resize, int code)
 	return code;
 }
 
-/* The node runs until the destination is formatted. */
+/* The node runs until the destination is formatted.  That can take long, so a check comes first. */
 static int fill_destination(struct resize *resize)
 {
 	struct copy *copy = &resize->copy;
 	struct dormant_note note = { 0 };
-	int code, fd = copy->to.fd;
+	int fd = copy->to.fd, code = await_safe_stop(resize, true);
 
+	if (code)
+		return code;
 	step("format", "formatting %s", resize->path);
 	device_try_direct_io(fd);
 	uuid_generate_random(note.move);
