@@ -260,6 +260,8 @@ struct paxos_effects {
 	 * is no backlog.
 	 */
 	u64 drained_us;
+	/* A trim waits for the commit index to be durable through this slot. */
+	u64 trim_awaits;
 	/* Free space in the journal: see paxos_ring_filling() and the functions beside it. */
 	u16 journal_used;		/* space in use, in thousandths */
 	u16 journal_free_mib;		/* saturates */

@@ -128,8 +128,9 @@ void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	const struct paxos_slot *last = paxos_slot_at(r, r->commit);
-	/* The origin of a probe waits for the record (membership/membership.c). */
-	bool awaited = last && last->entry.type == PAXOS_ENTRY_CONFIG;
+	/* A trim, or the origin of a probe (membership/membership.c), waits for the record. */
+	bool awaited = fx->trim_awaits > r->journal.commit.value ||
+		       (last && last->entry.type == PAXOS_ENTRY_CONFIG);
 
 	if (r->journal.commit.value == r->commit ||
 	    (!awaited && r->now_us - r->moved_us < PAXOS_COMMIT_LAZY_US) || r->failed ||

@@ -38,6 +38,16 @@ wrong_trims() {
 	px 1 -t 5 trim kv 3 && is $(($(trim_point) + 1)) field 1 first
 }
 
+# An idle node records its commit index only after half a second, unless a trim waits for it.
+trims_the_newest_slot() { # node...
+	local node slot began ms
+	for node; do
+		slot=$(px "$node" -b propose kv newest) && began=${EPOCHREALTIME/./} &&
+			px "$node" trim kv "$slot" && ms=$(((${EPOCHREALTIME/./} - began) / 1000)) &&
+			echo "$ms ms" && ((ms < 250)) || return
+	done
+}
+
 survives() {
 	stop_cluster 3 && start_cluster 3 && below_is_gone && px 2 -t 30 propose kv "on" &&
 		is $(($(trim_point) + 1)) field 2 first
@@ -181,6 +191,7 @@ ok "they restart as they were" after_all_restart
 ok "a node that joins then needs a snapshot too" joins_trimmed
 ok "stop the fourth" stop_node 4
 if [ "$size" != small ]; then
+	ok "a trim through the newest slot does not wait for an idle timer" trims_the_newest_slot 1 2 3
 	ok "trimming makes room, time and again" makes_room
 	ok "stop the trimmed one" stop_node 1
 	ok "retain: a log that trims itself" keeps_the_newest
