@@ -18,7 +18,8 @@ part ci timing 190 - "Delays, priority, memory pressure, learners, callbacks, ba
 part ci realtime 96 - "Keys, flushes per commit, hibernation, and every reason for a stall." \
 	selftests stock full 1500 "load keys flushes sleep why"
 part ci recovery 100 - "Operator mistakes, claims, channels, health, hand-overs, routes and reports." \
-	in_guest stock full 1500 "recovery addresses claims channels health handover routes reports" --virtual-time
+	with_ethtool in_guest stock full 1500 \
+	"recovery addresses claims channels health handover routes reports" --virtual-time
 part release networks 70 - "Path MTUs, faulty offloads, host names and repeated commands." \
 	in_guest stock full 1500 "mtu admin" --virtual-time --file /usr/sbin/nft:/bin/
 part ci speed 40 - "A commit costs no more than the baseline allows." with_module stock tests/bench/run quick
@@ -62,11 +63,14 @@ checked_selftests() { # flags of slub_debug, selftest files
 
 fragmented_on() { in_guest "$1" full 600 fragmented --virtual-time --memory 512; } # kernel
 
-server_stacks() {
+with_ethtool() { # command that takes the guest's options...
 	local ethtool
-	ethtool=$(tests/lab/unpacked ethtool) &&
-		PAXOS_LAB_DRIVERS="bonding 8021q vxlan sch_fq nft_ct" in_guest stock full 900 \
-			stacks --virtual-time --file={"$ethtool",/usr/sbin/nft,"$(command -v genl)"}:/bin/
+	ethtool=$(tests/lab/unpacked ethtool) && "$@" --file "$ethtool:/bin/"
+}
+
+server_stacks() {
+	PAXOS_LAB_DRIVERS="bonding 8021q vxlan sch_fq nft_ct" with_ethtool in_guest stock full 900 \
+		stacks --virtual-time --file={/usr/sbin/nft,"$(command -v genl)"}:/bin/
 }
 
 report_tests() { in_guest stock lab 900 reports --virtual-time && library_tests full 900 tiebreaker; }

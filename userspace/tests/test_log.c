@@ -606,6 +606,7 @@ static void test_guards(void)
 	     "*cannot be combined*\n");
 	CASE("bench refuses a log with a value", "bench kv", 2, "*may be in use*--force\n",
 	     .log = "..a.", .calls = "barrier ");
+	CASE("even if that is its only slot", "bench kv", 2, "*may be in use*\n", .log = "a");
 	CASE("also on a node that lacks it yet", "bench kv", 2, "*may be in use*\n", .log = "..a",
 	     .late_s = 1);
 	node.first = 3;

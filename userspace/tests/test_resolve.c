@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "config/conf.h"
+#include "group/drift.h"
 #include "tap.h"
 
 #define ADDRESSES_MAX 8
@@ -203,9 +204,38 @@ static void test_files(void)
 	      "[::]:7400 [fd00::2]:7400");
 }
 
+/* Does the placed file differ from a node that listens on @address? */
+static bool listen_differs(const char *address)
+{
+	static struct drift drift;
+	bool differs = false;
+
+	drift = (struct drift) { .conf = &conf };
+	address_parse(address, &drift.status.listen);
+	drift_compare(&drift);
+	for (unsigned int i = 0; i < drift.count; i++)
+		differs |= !strcmp(drift.difference[i].name, "listen");
+	drift_free(&drift);
+	return differs;
+}
+
+static void test_running_nodes(void)
+{
+	interfaces = "10.0.0.1 fe80::1";
+	own_answer = interfaces;
+	peer_answer = "10.0.0.2";
+	place(TWO_HOSTS, 1);
+	tap_ok(!listen_differs("10.0.0.1:7400"), "the host's name agrees with its address");
+	tap_ok(listen_differs("10.0.0.1:7401"), "but not with another port");
+	tap_ok(listen_differs("10.0.0.2:7400"), "or another host's address");
+	place("listen = 0.0.0.0:7400\n" TWO_HOSTS, 1);
+	tap_ok(listen_differs("10.0.0.1:7400"), "a listen setting is compared exactly");
+}
+
 int main(void)
 {
 	test_answers();
 	test_files();
+	test_running_nodes();
 	return tap_done();
 }

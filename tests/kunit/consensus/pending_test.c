@@ -378,6 +378,26 @@ static void a_proposal_survives_while_its_node_catches_up(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
 }
 
+static void renewing_a_full_set_changes_only_its_elements(struct kunit *test)
+{
+	struct lab *lab = proposer(test);
+	struct paxos_replica *r = lab->node[C].replica;
+	struct paxos_clientset *set = &r->pending.clients;
+	static struct paxos_clientset before;
+	u32 i;
+
+	lab_widen_share(lab, C);
+	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
+		propose_client(lab, C, 1000 + i, 1, 1 + i);
+	KUNIT_ASSERT_EQ(test, set->end, PAXOS_CLIENTS_OUTSTANDING);
+	before = *set;
+	r->table.evictions += PAXOS_EVICTED_MAX / 4;
+	lab_tick(lab, C, 0);
+	KUNIT_ASSERT_EQ(test, r->pending.renewed_evictions, r->table.evictions);
+	memcpy(before.element, set->element, sizeof(set->element));
+	KUNIT_EXPECT_EQ(test, memcmp(&before, set, sizeof(before)), 0);
+}
+
 /* ---- proposals that are in flight while the log leaves format 1 ---- */
 
 /* Apply a proposal of each of @count clients directly to every node's table. */
@@ -486,6 +506,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_timeout_needs_no_journal_space),
 	KUNIT_CASE(a_proposal_that_waited_outside_the_core_expires),
 	KUNIT_CASE(a_proposal_survives_while_its_node_catches_up),
+	KUNIT_CASE(renewing_a_full_set_changes_only_its_elements),
 	KUNIT_CASE(finalizing_keeps_a_forwarded_proposal),
 	KUNIT_CASE(finalizing_keeps_a_lost_proposal),
 	KUNIT_CASE(finalizing_expires_a_proposal_of_an_evicted_client),

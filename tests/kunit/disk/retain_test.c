@@ -253,6 +253,11 @@ static void retain_and_a_requested_trim_keep_what_is_not_saved(struct kunit *tes
 	in->trim_requested = 0;
 	in->retain = 1000;
 	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	/* A peer's trim point gives up the slower server only if it is beyond this node's log. */
+	in->snapshot = in->commit;
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	in->snapshot++;
+	KUNIT_EXPECT_EQ(test, next_step(), 3000);
 	in->saved = (struct paxos_saved) { .unknown = true };
 	KUNIT_EXPECT_EQ(test, next_step(), 0);
 	in->saved.unknown = false;

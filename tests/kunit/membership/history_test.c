@@ -316,6 +316,41 @@ static void only_a_later_agreement_ends_a_difference(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, differs(lab));
 }
 
+/* A has restarted at @slot, and then hears that B and C choose slots far behind it. */
+static struct paxos_replica *start_far_ahead(struct kunit *test, u64 slot)
+{
+	struct paxos_replica *r = replica(lab_start_led(test), A);
+
+	advance(r, slot, 0);
+	paxos_history_start(r);
+	r->peer[B].leader_ballot = ballot_of(2, B);
+	r->peer[C].leader_ballot = ballot_of(2, B);
+	return r;
+}
+
+/* After a change of the voters, the majority that accepted the last slot may be gone. */
+static void a_majority_far_behind_differs_until_the_members_change(struct kunit *test)
+{
+	struct paxos_replica *r = start_far_ahead(test, 2 * PAXOS_WIDE_AHEAD);
+
+	r->table.newest.slot = r->table.slot + 1;
+	paxos_history_update(r);
+	KUNIT_EXPECT_EQ(test, r->history.differing, 0);
+	r->table.newest.slot--;
+	paxos_history_update(r);
+	KUNIT_EXPECT_EQ(test, r->history.differing, paxos_bit(B) | paxos_bit(C));
+}
+
+static void unheard_members_of_the_largest_group_do_not_differ(struct kunit *test)
+{
+	struct paxos_replica *r = start_far_ahead(test, 2 * PAXOS_WIDE_AHEAD);
+
+	r->members = PAXOS_MEMBERS_MAX;
+	paxos_history_update(r);
+	r->members = 3;
+	KUNIT_EXPECT_EQ(test, r->history.differing, paxos_bit(B) | paxos_bit(C));
+}
+
 /* The checksum after @entry, which follows @noops no-ops. */
 static u32 checksum_of(struct lab *lab, struct paxos_entry entry, u32 noops)
 {
@@ -361,6 +396,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(forgotten_checksums_prove_nothing),
 	KUNIT_CASE(a_node_that_always_lags_compares_an_earlier_sample),
 	KUNIT_CASE(only_a_later_agreement_ends_a_difference),
+	KUNIT_CASE(a_majority_far_behind_differs_until_the_members_change),
+	KUNIT_CASE(unheard_members_of_the_largest_group_do_not_differ),
 	KUNIT_CASE(the_checksum_covers_the_slot_the_id_and_the_value),
 	{}
 };

@@ -776,6 +776,18 @@ static void a_pending_command_is_not_repeated_and_delays_detaching(void)
 	expect(lock_has_released_all(m));
 }
 
+static void claimed_and_foreign_rows_need_no_release(void)
+{
+	struct lock_claim claim;
+
+	begin();
+	apply(NULL, 0);
+	enqueue(&claim);
+	expect(lock_has_released_all(m));
+	command(LOCK_ACQUIRE, remote(1));
+	expect(m->count == 2 && lock_has_released_all(m));
+}
+
 static void slot_1_never_gets_a_lock_entry(void)
 {
 	struct lock_claim claim;
@@ -877,6 +889,7 @@ int main(void)
 	RUN(a_node_that_skips_gets_one_checkpoint);
 	RUN(a_leader_that_does_not_trim_holds_no_command_back);
 	RUN(a_pending_command_is_not_repeated_and_delays_detaching);
+	RUN(claimed_and_foreign_rows_need_no_release);
 	RUN(slot_1_never_gets_a_lock_entry);
 	RUN(a_trim_needs_a_durable_checkpoint_and_a_later_one);
 	RUN(a_restore_needs_a_checkpoint_that_reaches_the_log);

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# The module and the host's network stack: counters, peer addresses, gateways and VRFs.
+# The module and the host's network stack: counters, peer addresses, offload, gateways and VRFs.
 . ./hosts.sh
 
 ip_batch() { printf '%s\n' "${@:2}" | at "$1" ip -batch -; } # host command...
@@ -41,6 +41,28 @@ for family in 6 4; do
 done
 ok "an unknown peer's address is accepted only without a quorum" unknown_peer_needs_lost_quorum
 ok "unusable addresses are refused" refuses_addresses
+
+# UDP counts a send with segmentation offload once, and the module counts each of its datagrams.
+# shellcheck disable=SC2016 # an awk program
+udp_sends() { at 2 awk '/^Udp: [0-9]/ { print $5 }' /proc/net/snmp; }
+
+segments_a_value() {
+	local datagrams calls
+	datagrams=$(count_of 2 sent) && calls=$(udp_sends) &&
+		px 2 -b propose kv "$(printf %032000d 0)" >/dev/null || return
+	if (($(count_of 2 sent) - datagrams - ($(udp_sends) - calls) > 10)); then echo yes; else echo no; fi
+}
+
+# The kernel refuses segmented sends to a device without checksum offload.
+retries_refused_offload() {
+	anew 2 && px 1 leader transfer kv 1 && is yes segments_a_value &&
+		at 2 ethtool -K eth0 tx off && is no segments_a_value &&
+		at 2 ethtool -K eth0 tx on && is no segments_a_value &&
+		sleep 1 && is yes segments_a_value
+}
+
+begin "segmentation offload"
+ok "after a refusal, a node segments again only a second later" retries_refused_offload
 
 # Host 2 reaches host 1 through host 4 or 5.  The route stays valid when one of them dies.
 survives_a_dead_gateway() {

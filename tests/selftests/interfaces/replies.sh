@@ -246,6 +246,8 @@ full_socket() {
 	overrun
 	send propose group=a $(batch 9)
 	again
+	post propose group=a $(batch 1)
+	post propose group=a $(batch 2)
 	socket 0
 	until status group=a => ... pending=0 ...
 	barrier group=a
@@ -257,6 +259,8 @@ full_socket() {
 	kept => ok
 	kept => group=a $(results_of 9 "$chosen_result")
 	kept => ok
+	kept => group=a $(results_of 1 "$chosen_result")
+	kept => group=a $(results_of 2 "$chosen_result")
 	post results
 	nothing
 	socket 2 small
