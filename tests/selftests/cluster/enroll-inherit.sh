@@ -73,7 +73,7 @@ refusal_changes_nothing() {
 		refuses 2 "cannot allocate" on 2 join "$(conf 2)" --device /tmp/host2/new --size 1000G &&
 		[ ! -e /tmp/host2/new ] && cmp "$(conf 2)" /tmp/kv.saved && on 2 up "$(conf 2)" &&
 		cp "$(conf 4)" /tmp/kv.saved && on 4 up "$(conf 4)" &&
-		refuses 2 "has space for" join 4 --force --si 1000G && cmp "$(conf 4)" /tmp/kv.saved &&
+		refuses 2 "has space for" join 4 --force --size 1000G && cmp "$(conf 4)" /tmp/kv.saved &&
 		px 4 -j status kv && wipe 4 && settled 3 1 2 3
 }
 
