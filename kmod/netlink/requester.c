@@ -333,19 +333,19 @@ static void report_overrun(struct paxos_requester *requester)
 /* Send the oldest results in one message, and queue their acknowledgment if they have one. */
 static bool send_oldest_results(struct paxos_requester *requester)
 {
-	struct sk_buff *skb, *ack = NULL;
+	struct sk_buff *skb = NULL, *ack = NULL;
 	struct paxos_nl_request *last;
 	struct list_head sent;
 
-	skb = paxos_results_message(&requester->results, requester->portid, SEND_GFP, &last);
-	if (skb && last->last)
+	last = list_first_entry(&requester->results, struct paxos_nl_request, node)->last;
+	if (last)
 		ack = paxos_ack_message(&last->header, requester->portid, SEND_GFP);
-	if (!skb || (last->last && !ack)) {
-		nlmsg_free(skb);
+	if (!last || ack)
+		skb = paxos_results_message(&requester->results, requester->portid, SEND_GFP,
+					    &last);
+	if (!skb)
 		report_overrun(requester);
-		return false;
-	}
-	if (!try_send(requester, skb)) {
+	if (!skb || !try_send(requester, skb)) {
 		nlmsg_free(ack);
 		return false;
 	}

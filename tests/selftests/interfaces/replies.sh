@@ -239,6 +239,7 @@ verdicts() {
 }
 
 # A large reply fits only into an empty socket, and then nothing else does.
+# The last socket has no space for a reply whose acknowledgment is built; slabs.sh finds a leak.
 full_socket() {
 	ask <<-EOF
 	socket 1 small
@@ -266,6 +267,14 @@ full_socket() {
 	socket 2 small
 	send propose group=a $(batch 100)
 	overrun
+	close
+	socket 3 small
+	post propose group=a $(batch 60)
+	send propose group=a $(batch 1)
+	overrun
+	socket 0
+	until status group=a => ... pending=0 ...
+	socket 3
 	close
 	EOF
 }
