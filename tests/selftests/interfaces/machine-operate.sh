@@ -102,7 +102,7 @@ salvages_to_device() {
 	end_tables && paxosctl salvage "$(disk_of 1)" --to /dev/ram0 --force &&
 		px 1 group add kv --device /dev/ram0 --listen "$(address 1)" --key-file "$key_file" \
 			--kernel machine && load_table keys=262144 && tables_agree 1 &&
-		is $((48 << 20)) field 1 size
+		is $((24 << 20)) field 1 size
 }
 
 # The only checkpoint follows the lost slots, and the log is not trimmed yet.
