@@ -51,7 +51,7 @@ static void append_part(uint64_t origin)
 		uint32_t kind;
 		uint64_t origin, number, clock;
 		uint32_t count, index, data[2];
-	} entry = { "PXL1", 2, origin, 1, 0, 2 };
+	} entry = { { 'P', 'X', 'L', '1' }, 2, origin, 1, 0, 2 };
 
 	group_append(&entry, sizeof(entry), 0, 0);
 }
