@@ -209,9 +209,10 @@ class Hosts:
 
     def check_access(self, host):
         def can_read(*numbers):
+            """Until the last host is restored, learn prints the log but cannot confirm it: status 4."""
             groups = ",".join(str(100 + number) for number in numbers)
-            return not self.attempt(host, f"setpriv-full --reuid 65534 --regid 65534 --groups {groups} "
-                                          "paxosctl learn kv >/dev/null").status
+            return self.attempt(host, f"setpriv-full --reuid 65534 --regid 65534 --groups {groups} "
+                                      "paxosctl learn kv >/dev/null").status in (0, 4)
 
         claim = "the Unix group kv can read the log, and no other"
         self.note(claim, not can_read(host) and f"host{host} refuses kv")
