@@ -447,8 +447,6 @@ def timeout_is_an_unknown_outcome():
 
 @case
 def kernel_example_proposes_and_learns():
-    if not os.path.exists("/paxos_tail.ko"):
-        return "it is built by make release TIER=packages"
     run("insmod", "/paxos_tail.ko", "group=sandbox2")
     run("sh", "-c", "until dmesg | grep 'paxos_tail: slot .* has 5 bytes'; do sleep 1; done")
     run("rmmod", "paxos_tail")
