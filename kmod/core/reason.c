@@ -329,6 +329,9 @@ static u16 explain_unfit_leader(const struct paxos_replica *r, struct paxos_view
 	if (leader < 0)
 		return 0;
 	fault = paxos_survey_reach(r, leader).fault;
+	/* Thin links are surveyed rarely, so wait until the leader confirms that it is slow. */
+	if (fault == PAXOS_LINK_BANDWIDTH && !paxos_latency_slow(r, leader))
+		fault = 0;
 	if (fault == PAXOS_LINK_SIZE_LIMIT || (fault && paxos_latency_outpaced(r, leader)))
 		return explain_link(v, v->leader, "the other voters", fault);
 	if (paxos_survey_link(r, leader).fault == PAXOS_LINK_SIZE_LIMIT && paxos_detour(r) < 0)

@@ -140,12 +140,31 @@ static void a_started_node_sends_no_train_before_the_peer_has_its_session(struct
 	KUNIT_EXPECT_GT(test, link_to_c(lab)->rounds, 0u);
 }
 
+/* When all links were thin and have recovered, the leader's rating may be the last to change. */
+static void a_thin_link_is_a_reason_only_once_the_leader_is_slow(struct kunit *test)
+{
+	struct lab *lab = surveying(test);
+	struct paxos_replica *r = lab->node[B].replica;
+	struct paxos_summary *leader = &r->peer[A].summary;
+
+	r->survey.reach.cost_us = 100;
+	r->peer[C].summary.reach.cost_us = 100;
+	leader->reach.cost_us = 160000;
+	leader->reach.fault = PAXOS_LINK_LOSS;
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, PAXOS_REASON_BAD_LINK);
+	leader->reach.fault = PAXOS_LINK_BANDWIDTH;
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, 0);
+	leader->slow = true;
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, PAXOS_REASON_BAD_LINK);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(steady_loss_is_a_fault),
 	KUNIT_CASE(a_restart_and_a_pause_are_not_a_fault),
 	KUNIT_CASE(a_thin_link_is_surveyed_rarely),
 	KUNIT_CASE(a_busy_peer_is_not_a_thin_link),
 	KUNIT_CASE(a_started_node_sends_no_train_before_the_peer_has_its_session),
+	KUNIT_CASE(a_thin_link_is_a_reason_only_once_the_leader_is_slow),
 	{}
 };
 
