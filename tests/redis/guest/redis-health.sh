@@ -37,7 +37,8 @@ one_server_and_a_tie_breaker() {
 	modprobe loop && format_group &&
 		paxosctl format /tmp/large.img --cluster "$uuid" --node 1 --voters 1,2,3 --size 64M &&
 		(disk_of() { echo /tmp/large.img; } && start_node 1 3) && start_node 2 3 &&
-		options="--leader never" start_node 3 3 && is_well 3 && serve 1 && serve 2 &&
+		options="--leader never --single-copy allow" start_node 3 3 && is_well 3 &&
+		serve 1 && serve 2 &&
 		sleep 2 && kill_server 2 && stop_node 2 && sleep 3 && writes 1
 }
 
