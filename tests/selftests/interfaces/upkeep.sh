@@ -255,7 +255,7 @@ ok "a smaller size follows a kill at switch" smaller_repetition switch $((mib +=
 ok "a refusal after the formatting restores the file" late_refusal $((mib + 1)) true
 ok "or only frees its blocks, if the node has restarted" late_refusal 60 reboot_node 1
 ok "a node starts after a cut between two superblock copies" half_extension_starts
-for step in format wait stop copy configure retire start 'done'; do
+for step in check format wait stop copy configure retire start 'done'; do
 	ok "a move survives a kill at $step" under_load 1 move_survives $step
 done
 ok "a copy whose source has run since never starts" stale_copy_is_refused
