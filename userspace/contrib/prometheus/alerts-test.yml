@@ -136,13 +136,11 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
 
-  - name: the smallest journal, which refuses values at 9 of 16 MiB, fills up
+  - name: one journal passes 80%, and another does not
     interval: 1m
     input_series:
-      - {series: 'paxos_journal_used_bytes{instance="h1",group="kv",node="1"}', values: '7600000x10'}
-      - {series: 'paxos_journal_size_bytes{instance="h1",group="kv",node="1"}', values: '16777216x10'}
-      - {series: 'paxos_journal_used_bytes{instance="h2",group="kv",node="2"}', values: '7500000x10'}
-      - {series: 'paxos_journal_size_bytes{instance="h2",group="kv",node="2"}', values: '16777216x10'}
+      - {series: 'paxos_journal_fullness_ratio{instance="h1",group="kv",node="1"}', values: '0.81x10'}
+      - {series: 'paxos_journal_fullness_ratio{instance="h2",group="kv",node="2"}', values: '0.8x10'}
     promql_expr_test:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="PaxosJournalFilling"}', value: 1}]}
