@@ -37,8 +37,9 @@ retry_gets_first_outcome() {
 # /tmp/archive is the counter's snapshot.  It has each value that was trimmed, after its slot.
 archive() { # node
 	local from through
-	read -r from </tmp/archived && through=$(px "$1" -b barrier kv) &&
-		px "$1" learn kv --from "$from" --count $((through + 1 - from)) >/tmp/part &&
+	read -r from </tmp/archived && through=$(px "$1" -b barrier kv) || return
+	((through + 1 != from)) || return 0
+	px "$1" learn kv --from "$from" --count $((through + 1 - from)) >/tmp/part &&
 		awk '$5 == "count" { print $1, $6, $7, $8 }' /tmp/part >>/tmp/archive &&
 		echo $((through + 1)) >/tmp/archived && px "$1" trim kv "$through"
 }
