@@ -59,13 +59,15 @@ static void update_view(struct driver *driver)
 {
 	struct sm_view *view = &driver->link.view;
 	struct node *node = driver->node;
+	const struct paxos_ring *ring = &node->disk.ring;
 	struct paxos_usage usage = trimmer_usage(&node->disk);
 	struct paxos_view status;
 
 	trimmer_look(node, &status);
 	sm_view_init(view, &status, node->sim->config.mode == PAXOS_MODE_BASIC);
 	sm_view_journals(view, &usage, node->trimmed, &node->trimmer.exchange, drivers.raw);
-	view->trim_due = node->trimmer.rules.in.fullness >= 500;
+	/* Unlike the fullness, this also holds for rings that are smaller than format allows. */
+	view->trim_due = paxos_ring_filling(ring, port_min(2 * node->disk.used, ring->size));
 	view->election_ms = node->election_ms;
 	view->member[0].node = node->id;
 }
