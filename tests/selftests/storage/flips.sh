@@ -16,8 +16,11 @@ used=$((2 << 20))	# bytes of a disk, at most, that the run below takes
 
 # Where structures are, by node 3's image.
 
+# A printable byte, such as the end of the previous sector's checksum, may precede the text.
 find_text() { # text: offsets
-	strings -t d -n 4 /tmp/image3 | awk -v text="$1" 'index($0, text) { print $1 }'
+	strings -t d -n 4 /tmp/image3 | awk -v text="$1" '
+		{ start = $1; sub(/^ *[0-9]+ /, "") }
+		index($0, text) { print start + index($0, text) - 1 }'
 }
 
 random() { # below
