@@ -14,6 +14,7 @@
 #include "../group/profile.h"
 #include "../group/restart.h"
 #include "../application/table.h"
+#include "copies.h"
 #include "unfinished.h"
 #include "verdict.h"
 
@@ -103,12 +104,19 @@ static const char *shortage(const struct ipc_status *status)
 	return NULL;
 }
 
-/* Writes @reason, or a text that names the application which has not freed journal space. */
+/* Writes @reason, or a text that names the node or application which has not freed space. */
 static void explain(const struct ipc_status *status, const char *reason,
 		    char text[VERDICT_TEXT_MAX])
 {
 	const struct ipc_claim *lowest = claim_lowest(status);
+	const struct keeper keeper = copies_keeper(status);
 
+	if (*reason && health_reason(status) == PAXOS_REASON_GROUP_FULL && keeper.full) {
+		snprintf(text, VERDICT_TEXT_MAX,
+			 "%s: node %u keeps the values that too few servers have", shortage(status),
+			 keeper.node);
+		return;
+	}
 	strcpy(text, reason);
 	if (!*reason || !shortage(status) || (lowest && !paxos_is_application(lowest->name)))
 		return;
