@@ -118,8 +118,9 @@ tail_has_discarded() { grep -q "SET discarded" "$(directory 1)"/tail-*; }
 # Host 1 gets a snapshot, and then a tail that goes beyond an image of its disk.
 salvaged_tail() {
 	local i
-	begin_group "a salvage that discards a part of the tail" && new_group 2 && serve 1 &&
-		fill 1 150 && is OK ask 1 SAVE && is OK ask 1 SET kept 1 && same_state 1 &&
+	begin_group "a salvage that discards a part of the tail" --single-copy allow &&
+		new_group 2 && serve 1 || return
+	fill 1 150 && is OK ask 1 SAVE && is OK ask 1 SET kept 1 && same_state 1 &&
 		cp /tmp/dump /tmp/dump.salvaged && stop_node 1 && cp "$(disk_of 1)" /tmp/image &&
 		start_node 1 2 && serving 1 && is OK ask 1 SET discarded 1 || return
 	for i in {1..20}; do tail_has_discarded || fill 1 10 || return; done
