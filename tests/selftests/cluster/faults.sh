@@ -162,7 +162,7 @@ under_faults() { # text host: some of everything that a group does
 	lines_of "$1" "$load" >/tmp/lines
 	px 2 -t 100 -j propose kv --lines </tmp/lines >/tmp/results &&
 		comes_true 30 px 3 learn kv --raw && restarts_at_last 3 &&
-		tries px 1 -t 60 barrier kv && trim_everywhere "$(($(chosen 1) - load / 2))" &&
+		tries px 1 -t 60 barrier kv && trim_everywhere "$(slot_of_line $((load / 2)))" &&
 		{ [ "$size" = small ] || members_change "$2"; }
 }
 
@@ -197,8 +197,10 @@ answered() {
 	sed 's/.*"slot":\([0-9]*\).*/\1/' /tmp/results | paste -d ' ' - /tmp/lines
 }
 
-# What each log still has after the trims: all that was answered, in the slot that was told,
-# which need not be in order where datagrams got lost; and nothing twice.
+# A lost datagram leaves slots without a line, so the slot cannot be computed.
+slot_of_line() { answered | awk -v line="$1" 'NR == line { print $1 }'; }
+
+# After the trims, each log has the second half of the lines once, in the slots that were reported.
 all_held() {
 	local i last first
 	is "$load" eval 'answered | grep -cE "^[0-9]+ "' && last=$(px 1 -b -t 60 barrier kv) || return
@@ -208,7 +210,7 @@ all_held() {
 		answered | awk -v first="$first" '$1 >= first' | sort >/tmp/held
 		comm -23 /tmp/held <(sort /tmp/log) | grep . && { echo "are not in node $i's log"; return 1; }
 		sed 's/^[0-9]* //' /tmp/log | grep -Fxf /tmp/lines | sort | uniq -d | grep . && return 1
-		[ "$(wc -l </tmp/held)" -ge $((load / 2 - 10)) ] ||
+		[ "$(wc -l </tmp/held)" = $((load - load / 2)) ] ||
 			{ echo "node $i: only $(wc -l </tmp/held)"; return 1; }
 	done
 }
@@ -331,6 +333,7 @@ arm_memory 0
 ok "allocations of the module's threads fail" memory_fails "memory fails" 4 20
 ok "they really did" more_injected failslab
 ok "all that was answered is in every log, once" all_held
+echo "# $load lines are in the slots $(slot_of_line 1) to $(slot_of_line "$load")"
 ok "allocations of some caches fail" caches_fail "caches fail" 5 30
 ok "they really did, too" more_injected failslab
 ok "all that was answered then is in every log, once" all_held
