@@ -76,7 +76,9 @@ static int restore(void *ctx, const void *buffer, size_t length)
 /* The first value waits for the startup, and is not measured. */
 static int measure(struct paxos_group *group, struct paxos_machine *machine)
 {
-	for (uint i = 0; i <= count; i++) {
+	uint i;
+
+	for (i = 0; i <= count; i++) {
 		u64 began, slot;
 		int err;
 
