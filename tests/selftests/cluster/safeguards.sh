@@ -220,6 +220,7 @@ a_sole_server() {
 begin "a tie-breaker's copy"
 ok "both hosts warn long before commits stop" warns_early
 ok "the tie-breaker then refuses values" refuses_values
+ok "the server's health check names it" refuses 4 'for new values: node 3 keeps' px 1 status kv --check
 ok "the other server can then be lost" loses_nothing
 begin "single-copy = allow"
 ok "a reload lets the group continue" a_reload_allows_it

@@ -111,7 +111,7 @@ static void explain(const struct ipc_status *status, const char *reason,
 	const struct ipc_claim *lowest = claim_lowest(status);
 	const struct keeper keeper = copies_keeper(status);
 
-	if (*reason && health_reason(status) == PAXOS_REASON_GROUP_FULL && keeper.full) {
+	if (health_reason(status) == PAXOS_REASON_GROUP_FULL && keeper.full) {
 		snprintf(text, VERDICT_TEXT_MAX,
 			 "%s: node %u keeps the values that too few servers have", shortage(status),
 			 keeper.node);
