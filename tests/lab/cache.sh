@@ -46,8 +46,12 @@ release_table=$(realpath "$(dirname "${BASH_SOURCE[0]}")")/releases
 release_commit() { awk -v version="$1" '$1 == version { print $2 }' "$release_table"; }
 release_names() { awk '/^[0-9]/ { print $1 }' "$release_table"; }
 releases_since() { release_names | sed -n "/^$1\$/,\$p"; } # the first of them
-# shellcheck disable=SC2120 # common.py passes the argument
-previous_release() { release_names | grep -vxF "${1-}" | tail -n 1; } # [a version to pass over]
+
+# The tree keeps its version for a while after a release, and an upgrade to itself tests nothing.
+previous_release() {
+	local header=${release_table%/tests/*}/include/paxos/version.h
+	release_names | grep -vxF "$(grep -oP 'PAXOS_VERSION "\K[^"]+' "$header")" | tail -n 1
+}
 
 # git refuses another user's repository, such as one that is mounted into a container.
 # Any other error of git must fail the test that needs the history.

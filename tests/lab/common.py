@@ -39,8 +39,8 @@ def release_names():
     return tool("bash", "-c", ". ./cache.sh && release_names", cwd=HERE).split()
 
 
-def previous_release(other_than=""):
-    return tool("bash", "-c", '. ./cache.sh && previous_release "$1"', "bash", other_than, cwd=HERE)
+def previous_release():
+    return tool("bash", "-c", ". ./cache.sh && previous_release", cwd=HERE)
 
 
 def until(what, function, timeout_s=120, pause_s=0.5):
