@@ -18,6 +18,7 @@ part ci mixed 30 history "Groups that mix the previous release with this one com
 	beside_releases mixed
 part ci samples 80 - "Stored data of every release opens whole, and can be used." \
 	with_module stock tests/system/upgrade/open-samples --all
+part release store 60 history "The newest release writes a set of samples that opens." stores_samples
 part release finalize 60 history "Finalizing under load and after trims; the released paxosctl on a wide log." \
 	beside_releases finalize
 part release refused 25 history "A host of 0.6.0 is refused with advice, and works after its upgrade." \
@@ -31,6 +32,17 @@ part release machine 50 history "A state machine's host is upgraded and rolled b
 part release locks 170 history "Locks work during and after an upgrade." lock_upgrades
 part release library 120 docs,history "Released programs and directories of libpaxos, and 80 submitters." \
 	library_upgrades
+
+stores_samples() {
+	local release names status=0
+	local -x SAMPLES
+	release=$(release_names | tail -n 1) && SAMPLES=$(mktemp -d) || return
+	tests/system/upgrade/store-samples "$release" &&
+		mapfile -t names < <(cd "$SAMPLES" && basename -s .tar.xz "$release"/* | grep -vx raw) &&
+		with_module stock tests/system/upgrade/open-samples "${names[@]/#/$release/}" || status=1
+	rm -rf "$SAMPLES"
+	return $status
+}
 
 build_released_modules() { # release, directory with Module.symvers, output directory
 	local sources
