@@ -15,6 +15,9 @@
  * those windows is scaled to its pipeline.  That holds for followers as for the leader, because the
  * turns are fair only among the nodes whose share lets them queue values.
  *
+ * A learner with a source holds each value for three round trips instead of two, so its entries
+ * count one and a half times.  The further values are on that longer path, not in the queues.
+ *
  * Agreement does not depend on any of this.  This file owns @r->share.
  */
 #include "../state/state.h"
@@ -41,7 +44,11 @@ u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *ch
 
 static u32 share_of(const struct paxos_replica *r)
 {
-	return (r->share.own + r->share.own_before) * paxos_pipeline_slots(r) / PAXOS_PIPELINE_MIN +
+	u32 own = r->share.own + r->share.own_before;
+
+	if (paxos_source(r) >= 0)
+		own += own / 2;
+	return own * paxos_pipeline_slots(r) / PAXOS_PIPELINE_MIN +
 	       PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
 }
 

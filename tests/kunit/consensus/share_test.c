@@ -41,6 +41,19 @@ static void learners_get_a_share(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, fill(lab, PAXOS_ENTRY_VALUE, 1), PAXOS_SHARED / 6);
 }
 
+static void a_source_adds_half_of_the_recent_entries(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 6, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+
+	say_heartbeat(lab, B, A, ballot_of(1, B), 0);
+	r->share = (struct paxos_share) { .own = 40, .own_before = 60 };
+	KUNIT_ASSERT_EQ(test, fill(lab, PAXOS_ENTRY_VALUE, 1), PAXOS_SHARED / 6 + 100);
+	r->source = (struct paxos_source) { .node = C + 1, .member = C };
+	KUNIT_ASSERT_EQ(test, paxos_source(r), C);
+	KUNIT_EXPECT_EQ(test, fill(lab, PAXOS_ENTRY_VALUE, 1), 50);
+}
+
 static void a_change_must_fit_in_the_waiting_queue(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
@@ -95,6 +108,7 @@ static void a_queued_value_is_known_until_the_leader_stops(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(forwarded_bytes_count_once),
 	KUNIT_CASE(learners_get_a_share),
+	KUNIT_CASE(a_source_adds_half_of_the_recent_entries),
 	KUNIT_CASE(a_change_must_fit_in_the_waiting_queue),
 	KUNIT_CASE(a_duplicate_needs_no_share),
 	KUNIT_CASE(a_queued_value_is_known_until_the_leader_stops),
