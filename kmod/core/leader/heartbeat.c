@@ -217,7 +217,10 @@ void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	if (r->heartbeat.proposed != r->proposer.next_slot)
 		note_proposal(r);
-	if (commit_notice_due(r))
+	/* No ACCEPT tells these learners of a new leader, and they must repeat their requests. */
+	if (!r->heartbeat.learners_due_us && r->other_members & paxos_fed_elsewhere(r))
+		paxos_heartbeat_send(r, fx);
+	else if (commit_notice_due(r))
 		send_commit_notice(r, fx);
 }
 
