@@ -22,6 +22,7 @@ sample_kinds() {
 		create           0.4.0
 		log-backup       0.4.0
 		machine          0.4.0
+		wide             0.8.0
 	EOF
 }
 

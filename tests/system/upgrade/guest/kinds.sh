@@ -99,6 +99,31 @@ opens_salvaged() {
 		stored_group && is "$(<cluster)" field 1 cluster && continues_log
 }
 
+# Node 1 has trimmed the whole log.  Node 2 replays it, and must arrive at the same checksum.
+write_wide() {
+	local slot
+	format 1 --voters 1,2 && format 2 --voters 1,2 && start_pair '' '' &&
+		tc qdisc add dev lo root netem delay 40ms && sleep 3 &&
+		seq 2500 | paxosctl propose kv --lines && (($(field 1 window) > 256)) &&
+		tc qdisc del dev lo root && slot=$(paxosctl -b propose kv once --client 7 --seq 1) &&
+		paxosctl -b propose kv won --after "$slot" >last &&
+		refuses 7 "slot $(<last)" paxosctl propose kv lost --after "$slot" &&
+		log_of other >expected && paxosctl trim kv "$(<last)" && sleep 2 && stop 2 &&
+		save_disk 2 untrimmed && store_group
+}
+
+opens_wide() {
+	local node
+	load_disk 1 journal && load_disk 2 untrimmed && start_pair '' '' && as_expected log_of other &&
+		refuses 2 'value differs' paxosctl propose kv twice --client 7 --seq 1 &&
+		paxosctl propose kv once --client 7 --seq 1 &&
+		refuses 7 "slot $(<last)" paxosctl propose kv lost --after 0 &&
+		paxosctl propose kv today --after "$(<last)" && echo today >>expected &&
+		as_expected log_of other && sleep 2 || return
+	for node in 1 2; do is ok field $node state || return; done
+	paxosctl member remove kv 2 --force && (($(barrier) > $(<last) + 2048))
+}
+
 # The files of a host
 
 save_files() { cp -a /etc/paxos etc && cp -a /var/lib/paxos state; }
