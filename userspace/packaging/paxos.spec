@@ -188,7 +188,7 @@ fi
 %{python3_sitelib}/paxos/
 
 %changelog
-* Tue Jan 05 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.8.0-1
+* Fri Jan 08 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.8.0-1
 - Several defaults change: read "Upgrade from 0.7.0" in older-versions.md first
 - New groups use log format 6, which 0.7.0 cannot read
 - Hosts compare their logs, and a retry must be the same value
