@@ -6,6 +6,7 @@
  *
  *	tables RELEASED.so TODAY.so [SEED]
  */
+#define _GNU_SOURCE
 #include <dlfcn.h>
 #include <endian.h>
 #include <stdio.h>
@@ -40,9 +41,10 @@ static void ok(bool good, const char *what)
 	failed += !good;
 }
 
+/* A new release has the same library as the tree, but the two cores need separate state. */
 static const struct core *load(const char *path)
 {
-	void *library = dlopen(path, RTLD_NOW | RTLD_LOCAL);
+	void *library = dlmopen(LM_ID_NEWLM, path, RTLD_NOW);
 	const struct core *core = library ? dlsym(library, "core") : NULL;
 
 	if (!core) {
