@@ -299,12 +299,14 @@ no_leader() {
 		sleep 3 && names_cause 2 "no leader is known"
 }
 
+# "trim --all" does not wait for the peers, and one of them may not have reported yet that it is full.
 full_journal() {
-	local status=0
+	local status=0 slot
 	long_lines 800 >/tmp/input && fresh --size 16M || return
 	stream 1 -t 5 --client 9 || status=$?
 	((status == 3 || status == 4)) && px 1 learn kv --sync --raw >/tmp/before &&
-		px 1 trim kv "$(px 1 -b barrier kv)" --all && is_well 1 && stream 1 --client 9 &&
+		slot=$(px 1 -b barrier kv) && px 1 trim kv "$slot" --all &&
+		first_is 2 $((slot + 1)) && first_is 3 $((slot + 1)) && is_well 1 && stream 1 --client 9 &&
 		px 1 learn kv --raw | cat /tmp/before - | cmp - /tmp/input
 }
 
