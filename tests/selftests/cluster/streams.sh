@@ -265,12 +265,11 @@ link_fails() {
 }
 
 # The load is twice what the node may have in flight, so a further value waits in its queue.
-# The throttled link can queue 3 s of data before a heartbeat, so finish within an election timeout.
 busy_node() {
 	local status=0 text="this node is busy: the value was never sent"
 	is_well 1 && lead 1 && wide_input busy 1 && netem 3 delay 5ms rate 2mbit || return
 	spawn 1 -t 30 bench kv --force --size 32000 --clients 64 --seconds 30 >/dev/null 2>&1
-	sleep 0.5
+	sleep 1
 	refuses 4 "$text" px 1 -t 0.01 propose kv --file /tmp/input &&
 		refuses 4 "this node is busy: no majority confirmed" px 1 -t 0.01 barrier kv &&
 		refuses 4 "this node is busy: nothing was changed" px 1 -t 0.01 member remove kv 3 &&
