@@ -16,7 +16,8 @@
  * turns are fair only among the nodes whose share lets them queue values.
  *
  * A learner with a source holds each value for three round trips instead of two, so its entries
- * count one and a half times.  The further values are on that longer path, not in the queues.
+ * count one and a half times.  That can add a third window to the sum, which PAXOS_QUEUE_MAX
+ * allows for.
  *
  * Agreement does not depend on any of this.  This file owns @r->share.
  */
