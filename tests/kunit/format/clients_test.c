@@ -271,6 +271,49 @@ static void an_ordered_value_must_not_skip_a_sequence(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, first, w->table.slot);
 }
 
+static void a_jump_of_one_window_keeps_the_stream_checksum(struct kunit *test)
+{
+	struct paxos_client client = { .stream = PAXOS_STREAM_EMPTY };
+	u64 expected = PAXOS_STREAM_EMPTY, sequence;
+
+	for (sequence = 1; sequence <= PAXOS_CLIENT_WINDOW; sequence++) {
+		paxos_client_record(&client, sequence, sequence, 100 + sequence);
+		expected = paxos_stream_checksum(expected, 100 + sequence);
+	}
+	/* The gap is inside the new window, so all values below it are known. */
+	paxos_client_record(&client, 2 * PAXOS_CLIENT_WINDOW, 99, 9);
+	KUNIT_EXPECT_EQ(test, client.stream, expected);
+}
+
+static void an_epoch_expires_a_window_before_the_marks_wrap(struct kunit *test)
+{
+	struct world *w = test->priv;
+	u64 epoch;
+
+	raise_rules(w, 2);
+	clients_come_and_go(test, w, 1, PAXOS_CLIENTS_MAX);
+	epoch = paxos_clients_epoch(&w->table);
+	w->table.evictions = PAXOS_EVICTED_MAX - PAXOS_WINDOW - 1;
+	KUNIT_EXPECT_FALSE(test, paxos_clients_expired(&w->table, epoch));
+	w->table.evictions++;
+	KUNIT_EXPECT_TRUE(test, paxos_clients_expired(&w->table, epoch));
+}
+
+/* A decoded table of format 2 has an empty filter, and all nodes must have identical tables. */
+static void only_leaving_format_1_clears_the_filter(struct kunit *test)
+{
+	struct world *w = test->priv;
+	u32 length;
+
+	clients_come_and_go(test, w, 1, PAXOS_CLIENTS_MAX + 1);
+	raise_rules(w, 1);
+	KUNIT_EXPECT_FALSE(test, delivers(w, 1, 1));
+	raise_rules(w, 2);
+	length = paxos_table_encode(&w->table, w->bytes);
+	KUNIT_ASSERT_TRUE(test, paxos_table_decode(&w->other, w->bytes, length));
+	KUNIT_EXPECT_EQ(test, memcmp(w->table.filter, w->other.filter, sizeof(w->other.filter)), 0);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(new_clients_are_well_though_the_filter_is_full),
 	KUNIT_CASE(who_has_gone_is_known_until_so_many_more_have),
@@ -280,6 +323,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_index_follows_the_evictions_of_format_1),
 	KUNIT_CASE(removing_an_absent_element_keeps_the_chain),
 	KUNIT_CASE(an_ordered_value_must_not_skip_a_sequence),
+	KUNIT_CASE(a_jump_of_one_window_keeps_the_stream_checksum),
+	KUNIT_CASE(an_epoch_expires_a_window_before_the_marks_wrap),
+	KUNIT_CASE(only_leaving_format_1_clears_the_filter),
 	{}
 };
 

@@ -530,6 +530,150 @@ static void an_outlived_incarnation_delivers_nothing(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, propose(w, 1, 2), PAXOS_ENTRY_NOOP);
 }
 
+/* Rule 8: a node that runs on a stale disk copy repeats its incarnation with another nonce. */
+static void another_session_of_an_incarnation_delivers_nothing(struct kunit *test)
+{
+	struct world *w = test->priv;
+	struct paxos_entry entry = value_of(1, 2);
+
+	KUNIT_EXPECT_EQ(test, propose(w, 1, 1), PAXOS_ENTRY_VALUE);
+	entry.id.nonce++;
+	KUNIT_EXPECT_EQ(test, apply(w, &entry), PAXOS_ENTRY_NOOP);
+	KUNIT_EXPECT_EQ(test, propose(w, 1, 2), PAXOS_ENTRY_VALUE);
+}
+
+static void a_decoded_table_knows_the_next_ordered_proposal(struct kunit *test)
+{
+	struct paxos_entry third = value_of(1, 3), fifth = value_of(1, 5);
+	struct world *w = test->priv;
+
+	propose(w, 1, 1);
+	propose(w, 1, 2);
+	propose(w, 1, 4);
+	KUNIT_ASSERT_TRUE(test, read(w, paxos_table_encode(&w->table, w->bytes)));
+	KUNIT_EXPECT_FALSE(test, paxos_table_is_ahead(&w->other, &third.id));
+	KUNIT_EXPECT_TRUE(test, paxos_table_is_ahead(&w->other, &fifth.id));
+}
+
+static void a_table_at_the_slot_limit_is_valid(struct kunit *test)
+{
+	struct world *w = test->priv;
+
+	w->table.slot = PAXOS_SLOT_LIMIT;
+	KUNIT_EXPECT_TRUE(test, read(w, paxos_table_encode(&w->table, w->bytes)));
+}
+
+/* ---- log formats ---- */
+
+static void apply_format(struct world *w, u8 log_format, u64 incarnation, u64 nonce)
+{
+	struct paxos_entry entry = {
+		.type = PAXOS_ENTRY_FORMAT,
+		.id = { .incarnation = incarnation, .nonce = nonce, .sequence = log_format },
+	};
+
+	apply(w, &entry);
+}
+
+/* Start again with an empty log of @members nodes, of which the first is the only voter. */
+static void restart(struct world *w, u8 members)
+{
+	struct paxos_config *config = &w->other.draft;
+	unsigned int i;
+
+	memset(config, 0, sizeof(*config));
+	config->members = members;
+	for (i = 0; i < members; i++)
+		config->member[i] = member_of(i + 1, 0, !i);
+	paxos_table_first(&w->table, config);
+}
+
+static void only_slot_1_seeds_the_log(struct kunit *test)
+{
+	static const u8 none[16], seed[16] = { [0] = 5, [8] = 9 };
+	struct world *w = test->priv;
+
+	apply_format(w, PAXOS_LOG_FORMAT_SEED - 1, 5, 9);
+	KUNIT_EXPECT_EQ(test, memcmp(w->table.seed, none, sizeof(none)), 0);
+	apply_format(w, PAXOS_LOG_FORMAT_SEED, 5, 9);
+	KUNIT_EXPECT_EQ(test, memcmp(w->table.seed, none, sizeof(none)), 0);
+	restart(w, 3);
+	apply_format(w, PAXOS_LOG_FORMAT_SEED, 5, 9);
+	apply_format(w, PAXOS_LOG_FORMAT, 0, 0);
+	KUNIT_EXPECT_EQ(test, memcmp(w->table.seed, seed, sizeof(seed)), 0);
+}
+
+static void only_a_request_in_a_checked_log_widens_it(struct kunit *test)
+{
+	struct world *w = test->priv;
+
+	/* In slot 1, the nonce is part of the seed. */
+	apply_format(w, PAXOS_LOG_FORMAT_CHECKED, 5, 1);
+	apply_format(w, PAXOS_LOG_FORMAT_CHECKED, 0, 0);
+	KUNIT_EXPECT_EQ(test, paxos_table_window(&w->table), PAXOS_WINDOW);
+	apply_format(w, PAXOS_LOG_FORMAT_CHECKED, 0, 1);
+	apply_format(w, PAXOS_LOG_FORMAT_CHECKED, 0, 1);
+	KUNIT_EXPECT_EQ(test, w->table.widened, 3ull);
+}
+
+/* Rule 15: otherwise a proposal that is conditional on an empty log would win. */
+static void widening_keeps_the_last_value(struct kunit *test)
+{
+	struct world *w = test->priv;
+
+	apply_format(w, PAXOS_LOG_FORMAT_CHECKED, 5, 9);
+	propose(w, 1, 1);
+	apply_format(w, PAXOS_LOG_FORMAT_CHECKED, 0, 1);
+	KUNIT_EXPECT_EQ(test, w->table.last_value, 2ull);
+}
+
+static void an_upgrade_of_the_largest_group_keeps_its_clients(struct kunit *test)
+{
+	struct world *w = test->priv;
+
+	restart(w, PAXOS_NODES_MAX);
+	propose_client(w, 77, 1);
+	apply_format(w, PAXOS_LOG_FORMAT_CHECKED, 1, 0);
+	KUNIT_EXPECT_EQ(test, propose_client(w, 77, 1), PAXOS_ENTRY_NOOP);
+	KUNIT_EXPECT_EQ(test, w->first, 1ull);
+	KUNIT_EXPECT_TRUE(test, read(w, paxos_table_encode(&w->table, w->bytes)));
+}
+
+static void a_skipped_table_is_valid_in_every_format(struct kunit *test)
+{
+	struct world *w = test->priv;
+	u32 length;
+	u8 format;
+
+	for (format = 1; format <= PAXOS_LOG_FORMAT; format++) {
+		restart(w, PAXOS_NODES_MAX);
+		paxos_table_skip(&w->table, 1000, format);
+		length = paxos_table_encode(&w->table, w->bytes);
+		KUNIT_EXPECT_EQ(test, length, paxos_table_size(&w->table));
+		KUNIT_ASSERT_TRUE_MSG(test, read(w, length), "format %u", format);
+		KUNIT_EXPECT_EQ(test, w->other.log_format, format);
+		KUNIT_EXPECT_EQ(test, w->other.slot, 1000ull);
+		KUNIT_EXPECT_EQ(test, w->other.last_value, 1000ull);
+	}
+}
+
+/* From format 2 on, a table begins with a word that holds its format and has the top bit set. */
+static void a_table_that_names_format_1_or_a_future_one_is_refused(struct kunit *test)
+{
+	__le64 word = cpu_to_le64(1ull << 63 | 1);
+	struct world *w = test->priv;
+	u32 length;
+
+	memcpy(w->bytes, &word, sizeof(word));
+	length = sizeof(word) + paxos_table_encode(&w->table, w->bytes + sizeof(word));
+	KUNIT_EXPECT_FALSE(test, read(w, length));
+	apply_format(w, PAXOS_LOG_FORMAT, 5, 9);
+	length = paxos_table_encode(&w->table, w->bytes);
+	KUNIT_ASSERT_TRUE(test, read(w, length));
+	w->bytes[0] = PAXOS_LOG_FORMAT + 1;
+	KUNIT_EXPECT_FALSE(test, read(w, length));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(an_outlived_incarnation_delivers_nothing),
 	KUNIT_CASE(a_configuration_governs_a_window_later),
@@ -548,6 +692,15 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_table_of_another_length_is_refused),
 	KUNIT_CASE(garbage_does_no_harm),
 	KUNIT_CASE(a_table_that_no_log_makes_is_refused),
+	KUNIT_CASE(another_session_of_an_incarnation_delivers_nothing),
+	KUNIT_CASE(a_decoded_table_knows_the_next_ordered_proposal),
+	KUNIT_CASE(a_table_at_the_slot_limit_is_valid),
+	KUNIT_CASE(only_slot_1_seeds_the_log),
+	KUNIT_CASE(only_a_request_in_a_checked_log_widens_it),
+	KUNIT_CASE(widening_keeps_the_last_value),
+	KUNIT_CASE(an_upgrade_of_the_largest_group_keeps_its_clients),
+	KUNIT_CASE(a_skipped_table_is_valid_in_every_format),
+	KUNIT_CASE(a_table_that_names_format_1_or_a_future_one_is_refused),
 	{}
 };
 
