@@ -385,6 +385,46 @@ static void a_conditional_entry_marks_the_disk(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_entry_valid(&item.entry));
 }
 
+static void a_prefix_of_the_same_buffer_is_another_value(struct kunit *test)
+{
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_PROPOSE,
+		.value = { .data = (const u8 *)"value", .length = 5 },
+		.client = CLIENT,
+		.sequence = 1,
+		.cookie = 1,
+	};
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	u64 ballot = lab_elect(lab, A);
+
+	lab_event(lab, A, event);
+	event.value.length--;
+	event.cookie++;
+	lab_event(lab, A, event);
+	lab_write(lab, A);
+	say_accepted(lab, B, A, ballot, 1, 2);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+	expect_failure(lab, *lab_answer(lab, A, 2), PAXOS_WHY_DIFFERENT, 2);
+}
+
+/* Rule 16: peers compare the checksum through the last delivered slot. */
+static void each_delivered_value_changes_the_history_checksum(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+	u64 ballot = lab_elect(lab, A);
+	u32 before;
+
+	lab_propose(lab, A, "a", 1);
+	lab_write(lab, A);
+	say_accepted(lab, B, A, ballot, 1, 1);
+	before = paxos_history_own(r).checksum;
+	KUNIT_EXPECT_NE(test, before, 0);
+	say_accepted(lab, B, A, ballot, 2, 1);
+	KUNIT_EXPECT_NE(test, paxos_history_own(r).checksum, 0);
+	KUNIT_EXPECT_NE(test, paxos_history_own(r).checksum, before);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_retry_must_have_the_same_value),
 	KUNIT_CASE(only_one_of_the_rivals_with_one_id_wins),
@@ -405,6 +445,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_upgrade_waits_for_undecided_values),
 	KUNIT_CASE(a_trimmed_log_is_not_empty_after_the_upgrade),
 	KUNIT_CASE(a_conditional_entry_marks_the_disk),
+	KUNIT_CASE(a_prefix_of_the_same_buffer_is_another_value),
+	KUNIT_CASE(each_delivered_value_changes_the_history_checksum),
 	{}
 };
 

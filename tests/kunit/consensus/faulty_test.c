@@ -545,6 +545,20 @@ static void a_lost_value_is_no_other_ballots(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[C].log[1].repairs, 0);
 }
 
+static void a_lost_value_at_the_end_of_the_window_blocks_only_a_leader(struct kunit *test)
+{
+	struct paxos_item lost = faulty_of(PAXOS_WINDOW, ballot_of(1, B) - 1);
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+
+	say_promise(lab, B, A, lab_campaign(lab, A), &lost, 1);
+	lab_write(lab, A);
+	KUNIT_EXPECT_EQ(test, paxos_faulty_blocked(r), (u64)PAXOS_WINDOW);
+	say_heartbeat(lab, C, A, ballot_of(9, C), 0);
+	KUNIT_ASSERT_FALSE(test, paxos_leads(r));
+	KUNIT_EXPECT_EQ(test, paxos_faulty_blocked(r), 0ull);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_last_copy_may_be_one_that_nobody_knows_is_chosen),
 	KUNIT_CASE(the_last_copy_serves_all),
@@ -572,6 +586,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(another_value_repairs_nothing),
 	KUNIT_CASE(too_many_lost_values_are_forgetting),
 	KUNIT_CASE(a_failed_disk_is_not_forgetting),
+	KUNIT_CASE(a_lost_value_at_the_end_of_the_window_blocks_only_a_leader),
 	{}
 };
 

@@ -143,6 +143,24 @@ static void a_lagging_acceptor_marks_its_disk(struct kunit *test)
 			PAXOS_LOG_FORMAT_ORDER);
 }
 
+static void a_new_value_waits_for_the_retry_of_an_early_one(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+
+	propose(lab, NULL, 1);
+	lab_drop(lab, C, A, PAXOS_FORWARD);
+	propose(lab, NULL, 2);
+	KUNIT_ASSERT_TRUE(test, lab_deliver(lab, C, A, PAXOS_FORWARD));
+	/* Value 2 is early, and the retries are lost. */
+	lab->cut[C] = paxos_bit(A);
+	lab_settle(lab);
+	propose(lab, NULL, 3);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_FORWARD), 0u);
+	lab->cut[C] = 0;
+	lab_live(lab, 600);
+	expect_values(lab, "123");
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(early_values_are_retried_at_once),
 	KUNIT_CASE(early_values_of_a_client_are_retried_at_once),
@@ -153,6 +171,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_old_value_is_known_to_be_delivered),
 	KUNIT_CASE(an_older_log_format_refuses_order),
 	KUNIT_CASE(a_lagging_acceptor_marks_its_disk),
+	KUNIT_CASE(a_new_value_waits_for_the_retry_of_an_early_one),
 	{}
 };
 

@@ -488,6 +488,19 @@ static void without_the_filter_a_proposal_from_format_1_expires(struct kunit *te
 	KUNIT_EXPECT_EQ(test, log_find(lab, A, "v"), 0);
 }
 
+/* All three nodes are replicas.  C has a value outstanding when its removal is delivered. */
+static void abandoning_a_value_does_not_cancel_the_own_removal(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+
+	lab_propose(lab, C, "v", 1);
+	lab_drop(lab, C, A, PAXOS_FORWARD);
+	lab_member(lab, C, PAXOS_MEMBER_REMOVE, C, A, true, 2);
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 1)->outcome, PAXOS_OUTCOME_UNKNOWN);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 2)->outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_clients_proposal_bears_its_own_id),
 	KUNIT_CASE(a_retry_gets_the_first_slot),
@@ -511,6 +524,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(finalizing_keeps_a_lost_proposal),
 	KUNIT_CASE(finalizing_expires_a_proposal_of_an_evicted_client),
 	KUNIT_CASE(without_the_filter_a_proposal_from_format_1_expires),
+	KUNIT_CASE(abandoning_a_value_does_not_cancel_the_own_removal),
 	{}
 };
 

@@ -400,6 +400,65 @@ static void a_promise_may_report_held_slots(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 2), "y");
 }
 
+/* A has accepted "z" in the last slot that its ring can hold. */
+static struct lab *far_holder(struct kunit *test)
+{
+	struct lab *lab = proposer(test, 3);
+
+	say_accept(lab, B, A, ballot_of(1, B), PAXOS_AHEAD, "z", 0);
+	lab_write(lab, A);
+	KUNIT_EXPECT_STREQ(lab->test, accepted_text(lab, A, PAXOS_AHEAD), "z");
+	return lab;
+}
+
+static void a_promise_reports_the_last_slot_of_the_ring(struct kunit *test)
+{
+	struct lab *lab = far_holder(test);
+
+	say_prepare(lab, C, A, ballot_of(2, C), 1);
+	lab_write(lab, A);
+	KUNIT_EXPECT_TRUE(test, letter_has(lab_take(lab, A, C, PAXOS_PROMISE), PAXOS_AHEAD,
+					   ballot_of(1, B), "z"));
+}
+
+static void a_candidate_recovers_the_last_slot_of_its_own_ring(struct kunit *test)
+{
+	struct lab *lab = far_holder(test);
+
+	lab_campaign(lab, A);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->phase1.reported_slot, (u64)PAXOS_AHEAD);
+}
+
+/* Only a node that has no memory for a wide log leaves the next elections to others. */
+static void a_candidate_that_merely_lags_may_campaign_again(struct kunit *test)
+{
+	struct paxos_item far = item_of(PAXOS_AHEAD + 1, ballot_of(1, B) - 1, "z");
+	struct lab *lab = proposer(test, 3);
+	struct paxos_replica *r = lab->node[A].replica;
+
+	say_promise(lab, B, A, lab_campaign(lab, A), &far, 1);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
+	KUNIT_EXPECT_LE(test, r->phase1.yield_until_us, lab->now_us);
+}
+
+static void a_candidate_is_collecting_while_a_missing_promise_arrives(struct kunit *test)
+{
+	struct paxos_datagram half = {
+		.hdr = { .type = PAXOS_PROMISE, .message = 1, .frags = 2, .size = 100 },
+		.length = 100,
+	};
+	struct lab *lab = proposer(test, 5);
+	struct paxos_replica *r = lab->node[A].replica;
+
+	half.frag = lab->scratch;
+	say_promise(lab, B, A, lab_campaign(lab, A), NULL, 0);
+	paxos_paths_receive(&r->paths, B, &half, lab->now_us);
+	KUNIT_EXPECT_FALSE(test, paxos_prepare_collecting(r, lab->now_us - 1));
+	paxos_paths_receive(&r->paths, C, &half, lab->now_us);
+	KUNIT_EXPECT_TRUE(test, paxos_prepare_collecting(r, lab->now_us - 1));
+	KUNIT_EXPECT_FALSE(test, paxos_prepare_collecting(r, lab->now_us));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_prepare_names_the_held_entries_up_to_a_gap),
 	KUNIT_CASE(a_corrupt_value_is_not_held),
@@ -415,6 +474,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(after_a_change_the_old_slots_are_filled_at_once),
 	KUNIT_CASE(new_slots_need_promises_of_the_new_voters),
 	KUNIT_CASE(a_prepare_below_the_trim_point_is_refused),
+	KUNIT_CASE(a_promise_reports_the_last_slot_of_the_ring),
+	KUNIT_CASE(a_candidate_recovers_the_last_slot_of_its_own_ring),
+	KUNIT_CASE(a_candidate_that_merely_lags_may_campaign_again),
+	KUNIT_CASE(a_candidate_is_collecting_while_a_missing_promise_arrives),
 	{}
 };
 

@@ -220,6 +220,84 @@ static void a_promise_that_is_trimmed_while_it_waits_is_not_sent(struct kunit *t
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_PROMISE), 0);
 }
 
+/* Wait for A's next retry, and return how many slots it repeats to B. */
+static u32 next_resend(struct lab *lab)
+{
+	u32 ms, slots = 0;
+
+	for (ms = 0; ms < 2000 && !lab_count(lab, A, B, PAXOS_ACCEPT); ms += 10) {
+		lab_tick(lab, A, 10);
+		say_heartbeat_acks(lab, B, A, 0);
+	}
+	while (lab_count(lab, A, B, PAXOS_ACCEPT))
+		slots += letter_items(lab_take(lab, A, B, PAXOS_ACCEPT));
+	return slots;
+}
+
+static void a_retry_repeats_less_if_the_last_one_chose_nothing(struct kunit *test)
+{
+	static const u8 zeros[PAXOS_RESEND_BYTES_MIN / 2];
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_PROPOSE,
+		.value = { .data = zeros, .length = sizeof(zeros) },
+	};
+	struct lab *lab = leader(test);
+	u32 i;
+
+	say_accepted(lab, B, A, lab->node[A].replica->ballot, 1, 1);
+	for (i = 0; i < 8; i++)
+		lab_event(lab, A, event);
+	lab_write(lab, A);
+	lab_drop(lab, A, B, PAXOS_ACCEPT);
+	KUNIT_EXPECT_EQ(test, next_resend(lab), 8);
+	KUNIT_EXPECT_EQ(test, next_resend(lab), 2);
+}
+
+static void a_forward_is_repeated_if_only_other_values_are_proposed(struct kunit *test)
+{
+	struct lab *lab = follower(test);
+
+	lab_propose(lab, C, "x", 1);
+	KUNIT_ASSERT_EQ(test, lab_drop(lab, C, A, PAXOS_FORWARD), 1);
+	say_accept(lab, A, C, ballot_of(1, A), 1, "y", 0);
+	lab_write(lab, C);
+	KUNIT_EXPECT_EQ(test, requests_within(lab, 400, 0, PAXOS_FORWARD), 1);
+}
+
+static void a_forward_is_repeated_if_only_an_older_ballot_proposed_it(struct kunit *test)
+{
+	struct paxos_message accept = { .type = PAXOS_ACCEPT, .ballot = ballot_of(1, A) };
+	struct lab *lab = follower(test);
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+	struct letter *letter;
+
+	lab_propose(lab, C, "x", 1);
+	letter = lab_take(lab, C, A, PAXOS_FORWARD);
+	KUNIT_ASSERT_TRUE(test, letter && paxos_message_next(&letter->message, &cursor, &item));
+	item.slot = 1;
+	item.ballot = accept.ballot;
+	lab_say(lab, A, C, &accept, &item, 1);
+	lab_write(lab, C);
+	say_heartbeat(lab, B, C, ballot_of(2, B), 0);
+	KUNIT_ASSERT_EQ(test, lab_drop(lab, C, B, PAXOS_FORWARD), 1);
+	lab_tick(lab, C, 400);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_FORWARD), 1);
+}
+
+static void a_promise_is_moving_if_it_was_acknowledged_since(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(C));
+	struct paxos_replica *r = lab->node[C].replica;
+
+	say_prepare(lab, A, C, ballot_of(1, A), 1);
+	lab_write(lab, C);
+	lab_backlog(lab, C, A, 100);
+	r->paths.path[A]->bulk.acked_us = lab->now_us;
+	KUNIT_EXPECT_TRUE(test, paxos_acceptor_replying(r, lab->now_us - 1));
+	KUNIT_EXPECT_FALSE(test, paxos_acceptor_replying(r, lab->now_us));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_wait_doubles_up_to_the_election_timeout),
 	KUNIT_CASE(an_accept_without_effect_is_repeated),
@@ -233,6 +311,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_promise_is_not_repeated_while_it_is_on_the_path),
 	KUNIT_CASE(no_election_interrupts_a_promise_that_is_moving),
 	KUNIT_CASE(a_promise_that_is_trimmed_while_it_waits_is_not_sent),
+	KUNIT_CASE(a_retry_repeats_less_if_the_last_one_chose_nothing),
+	KUNIT_CASE(a_forward_is_repeated_if_only_other_values_are_proposed),
+	KUNIT_CASE(a_forward_is_repeated_if_only_an_older_ballot_proposed_it),
+	KUNIT_CASE(a_promise_is_moving_if_it_was_acknowledged_since),
 	{}
 };
 

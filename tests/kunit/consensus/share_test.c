@@ -105,6 +105,21 @@ static void a_queued_value_is_known_until_the_leader_stops(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_forward_is_known(r, &entry.id));
 }
 
+static void the_first_member_counts_as_a_source(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(C));
+	struct paxos_replica *r = lab->node[C].replica;
+
+	say_heartbeat(lab, B, C, ballot_of(1, B), 0);
+	r->table.widened = 1;
+	r->pipeline.leader_slots = PAXOS_WIDE_WINDOW;
+	r->share = (struct paxos_share) { .own = PAXOS_WINDOW / 4 };
+	KUNIT_ASSERT_EQ(test, paxos_replica_pipeline(r), PAXOS_SHARED / 3 + PAXOS_WIDE_WINDOW / 4);
+	r->source = (struct paxos_source) { .node = A + 1, .member = A };
+	KUNIT_EXPECT_EQ(test, paxos_replica_pipeline(r),
+			PAXOS_SHARED / 3 + PAXOS_WIDE_WINDOW * 3 / 8);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(forwarded_bytes_count_once),
 	KUNIT_CASE(learners_get_a_share),
@@ -112,6 +127,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_change_must_fit_in_the_waiting_queue),
 	KUNIT_CASE(a_duplicate_needs_no_share),
 	KUNIT_CASE(a_queued_value_is_known_until_the_leader_stops),
+	KUNIT_CASE(the_first_member_counts_as_a_source),
 	{}
 };
 

@@ -78,11 +78,25 @@ static void a_follower_with_callers_is_not_spare(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_drop(lab, A, C, PAXOS_ACCEPT), 1);
 }
 
+static void a_follower_is_spare_again_a_heartbeat_after_its_request(struct kunit *test)
+{
+	struct paxos_message barrier = { .type = PAXOS_BARRIER, .number = 1 };
+	struct lab *lab = leader(test);
+
+	lab_say(lab, C, A, &barrier, NULL, 0);
+	propose_after(lab, paxos_heartbeat_us(lab->node[A].replica) - 100, "a");
+	propose_after(lab, 99, "b");
+	KUNIT_EXPECT_EQ(test, lab_drop(lab, A, C, PAXOS_ACCEPT), 2);
+	propose_after(lab, 1, "c");
+	KUNIT_EXPECT_EQ(test, lab_drop(lab, A, C, PAXOS_ACCEPT), 0);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(quick_values_reach_the_spare_follower_together),
 	KUNIT_CASE(an_isolated_value_goes_to_everyone),
 	KUNIT_CASE(the_spare_follower_replaces_one_that_stalls),
 	KUNIT_CASE(a_follower_with_callers_is_not_spare),
+	KUNIT_CASE(a_follower_is_spare_again_a_heartbeat_after_its_request),
 	{}
 };
 

@@ -295,6 +295,15 @@ static void a_change_may_exceed_the_share(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_pending_add(lab->node[A].replica, &config, lab->node[A].fx));
 }
 
+static void a_queue_holds_16_elements_for_each_free_one(struct kunit *test)
+{
+	struct lab *lab = leader(test, 3);
+	u32 spare = 45, others = PAXOS_QUEUE_MAX - 17 * spare;
+
+	KUNIT_ASSERT_EQ(test, enqueue(lab, B, others, 1), others);
+	KUNIT_EXPECT_EQ(test, enqueue(lab, C, PAXOS_QUEUE_MAX, 1), 16 * spare);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_leader_and_its_followers_take_turns),
 	KUNIT_CASE(a_large_value_takes_a_whole_turn),
@@ -312,6 +321,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_share_bounds_the_bytes),
 	KUNIT_CASE(the_share_fits_in_the_waiting_queue),
 	KUNIT_CASE(a_change_may_exceed_the_share),
+	KUNIT_CASE(a_queue_holds_16_elements_for_each_free_one),
 	{}
 };
 

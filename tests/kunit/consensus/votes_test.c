@@ -458,6 +458,18 @@ static void an_older_answer_does_not_lower_an_early_one(struct kunit *test)
 	KUNIT_EXPECT_GE(test, lab_answer(lab, B, 9)->slot, 2ull);
 }
 
+static void the_first_member_gets_the_leaders_vote_too(struct kunit *test)
+{
+	struct paxos_message m = { .type = PAXOS_FORWARD };
+	struct lab *lab = lab_start(test, 3, paxos_bit(B));
+	struct paxos_item item = item_of(1, 0, "v");
+
+	lab_elect(lab, B);
+	lab_say(lab, A, B, &m, &item, 1);
+	lab_write(lab, B);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, B, A, PAXOS_ACCEPTED), 1);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_leaders_vote_replaces_the_commit_notice),
 	KUNIT_CASE(the_own_vote_counts_when_it_is_durable),
@@ -481,6 +493,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_vote_waits_for_all_of_its_slots),
 	KUNIT_CASE(a_barrier_covers_slots_chosen_without_the_leader),
 	KUNIT_CASE(an_older_answer_does_not_lower_an_early_one),
+	KUNIT_CASE(the_first_member_gets_the_leaders_vote_too),
 	{}
 };
 

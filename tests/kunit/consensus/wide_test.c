@@ -384,6 +384,21 @@ static void widening_keeps_the_delivered_sequence_numbers(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, dedup.through, 1000ull);
 }
 
+static void one_noop_widens_the_log(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	u64 ballot = lab_elect(lab, A);
+
+	lab_write(lab, A);
+	say_accepted(lab, B, A, ballot, 1, 1);
+	replica(lab, A)->pipeline.asked = true;
+	lab_tick(lab, A, 0);
+	KUNIT_ASSERT_EQ(test, in_flight(lab), 1ull);
+	lab_write(lab, A);
+	say_accepted(lab, B, A, ballot, 2, 1);
+	KUNIT_EXPECT_EQ(test, replica(lab, A)->table.widened, 2ull);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_long_path_widens_the_log),
 	KUNIT_CASE(a_distant_follower_has_the_log_widened),
@@ -405,6 +420,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_wide_ring_keeps_no_more_old_values),
 	KUNIT_CASE(a_change_takes_the_window_of_its_slot),
 	KUNIT_CASE(widening_keeps_the_delivered_sequence_numbers),
+	KUNIT_CASE(one_noop_widens_the_log),
 	{}
 };
 
