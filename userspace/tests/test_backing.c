@@ -118,6 +118,8 @@ static void test_existing_files(void)
 	overwrite = false;
 	close(fd);
 	tap_ok(!device_same("new", "old") && device_same("new", "./new"), "files differ by inode");
+	tap_ok(backing_is_under_dev("/dev") && backing_is_under_dev("/dev/mapper") &&
+	       !backing_is_under_dev("/devel"), "only /dev and its subdirectories are for devices");
 }
 
 static void test_risks(void)
