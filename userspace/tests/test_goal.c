@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: GPL-2.0
+/* When a membership change counts as being in effect already, for --idempotent. */
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "captured.h"
+#include "cli/output.h"
+#include "core.h"
+#include "enroll/goal.h"
+#include "tap.h"
+
+static const struct state {
+	const char *name;
+	uint64_t slot, governs, delivered;
+	int code;
+} states[] = {
+	{ "the initial configuration is always in effect", 0, 0, 1, EXIT_DONE },
+	{ "a later one is once it governs the next slot", 10, 5000, 4999, EXIT_DONE },
+	{ "and not before", 10, 5000, 4998, EXIT_UNKNOWN },
+	{ "an old module has the narrow window", 10, 0, 10 + PAXOS_WINDOW - 1, EXIT_DONE },
+	{ "which must have passed too", 10, 0, 10 + PAXOS_WINDOW - 2, EXIT_UNKNOWN },
+	{ "a status from before the configuration proves nothing", 900, 500, 899, EXIT_UNKNOWN },
+}, *state;
+
+static uint64_t clock_us;
+
+uint64_t now_us(void)
+{
+	return clock_us;
+}
+
+int usleep(useconds_t us)
+{
+	clock_us += us;
+	return 0;
+}
+
+int ipc_status(struct ipc *, const char *, struct ipc_status *status)
+{
+	*status = (struct ipc_status) {
+		.state = PAXOS_STATE_OK, .governs = state->governs, .delivered = state->delivered,
+	};
+	return 0;
+}
+
+int ipc_member_list(struct ipc *, const char *, struct ipc_peer **list, unsigned int *count,
+		    uint64_t *slot)
+{
+	*list = must(calloc(1, sizeof(**list)));
+	**list = (struct ipc_peer) { .node = 2, .voter = true };
+	*count = 1;
+	*slot = state->slot;
+	return 0;
+}
+
+int ipc_barrier(struct ipc *, const char *, uint32_t)
+{
+	return 0;
+}
+
+int ipc_await(struct ipc *, struct ipc_result *result, int)
+{
+	*result = (struct ipc_result) { .slot = 1 };
+	return 0;
+}
+
+int main(void)
+{
+	const struct ipc_member_change change = { .op = PAXOS_MEMBER_PROMOTE, .node = 2 };
+
+	for (state = states; state < states + sizeof(states) / sizeof(states[0]); state++) {
+		struct queued queued;
+		uint64_t slot;
+		bool holds;
+		int code;
+
+		queued_start(&queued, NULL, "kv", 200);
+		capture();
+		code = goal_check(&queued, &change, &holds, &slot);
+		release();
+		tap_ok(code == state->code && holds && slot == state->slot, state->name);
+	}
+	return tap_done();
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: GPL-2.0
+/* How long a procedure waits for a node that it has restarted. */
+#include <string.h>
+#include <unistd.h>
+
+#include "captured.h"
+#include "cli/output.h"
+#include "enroll/node.h"
+#include "group/groups.h"
+#include "tap.h"
+
+#define ELECTION_MS 1000
+#define CHANGE_MS 500
+#define LIMIT_MS (3 * ELECTION_MS)
+
+/* The node has no quorum until CHANGE_MS, and is then as described here. */
+static const struct outcome {
+	const char *name;
+	unsigned int waited_ms;
+	uint8_t state, mode;
+	uint16_t leader;
+	bool stopped;
+	int code;
+} outcomes[] = {
+	{ "the wait ends when the leader is known", CHANGE_MS, PAXOS_STATE_OK, .leader = 2 },
+	{ "without a leader it ends after three election timeouts", LIMIT_MS,
+	  .state = PAXOS_STATE_OK },
+	{ "basic mode needs no leader", CHANGE_MS, PAXOS_STATE_OK, .mode = PAXOS_MODE_BASIC },
+	{ "a leader is not enough without a quorum", LIMIT_MS, PAXOS_STATE_NO_QUORUM, .leader = 2 },
+	{ "a suspended node is not waited for", CHANGE_MS, .state = PAXOS_STATE_SUSPENDED },
+	{ "nor is one that has stopped", CHANGE_MS, .stopped = true },
+	{ "an error ends the wait and is returned", CHANGE_MS, .code = EXIT_REFUSED },
+}, *outcome;
+
+static uint64_t clock_us;
+
+uint64_t now_us(void)
+{
+	return clock_us;
+}
+
+int usleep(useconds_t us)
+{
+	clock_us += us;
+	return 0;
+}
+
+int node_look(const struct conf *, struct ipc_status *status, bool *running)
+{
+	*running = true;
+	if (clock_us < CHANGE_MS * 1000)
+		return EXIT_DONE;
+	*running = !outcome->stopped;
+	status->state = outcome->state ?: status->state;
+	status->mode = outcome->mode ?: status->mode;
+	status->leader = outcome->leader;
+	return outcome->code;
+}
+
+int main(void)
+{
+	static struct conf conf;
+
+	for (size_t i = 0; i < sizeof(outcomes) / sizeof(outcomes[0]); i++) {
+		struct ipc_status status = {
+			.state = PAXOS_STATE_NO_QUORUM, .mode = PAXOS_MODE_MULTI,
+			.election_ms = ELECTION_MS,
+		};
+		int code;
+
+		outcome = &outcomes[i];
+		clock_us = 0;
+		capture();
+		code = node_rejoin(&conf, &status);
+		release();
+		tap_ok(code == outcome->code && clock_us == outcome->waited_ms * 1000,
+		       outcome->name);
+	}
+	tap_ok(strstr(printed, "rejoin: waiting until"), "the wait is announced");
+	return tap_done();
+}
