@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "config/conf.h"
+#include "cli/output.h"
+#include "config/resolve.h"
 #include "group/drift.h"
 #include "tap.h"
 
@@ -18,6 +20,7 @@
 static const char *interfaces, *own_answer, *peer_answer;
 static const char *host_name = "host1";
 static unsigned int lookups;
+static int interface_lists;	/* not yet freed */
 static struct conf conf;
 
 static unsigned int parse_list(const char *text, int family, union address list[ADDRESSES_MAX])
@@ -76,6 +79,7 @@ int getifaddrs(struct ifaddrs **list)
 		};
 	}
 	info[count] = (struct ifaddrs) { 0 };
+	interface_lists++;
 	*list = info;
 	return 0;
 }
@@ -83,6 +87,7 @@ int getifaddrs(struct ifaddrs **list)
 void freeifaddrs(struct ifaddrs *list)
 {
 	(void)list;
+	interface_lists--;
 }
 
 int gethostname(char *name, size_t size)
@@ -230,6 +235,28 @@ static void test_running_nodes(void)
 	tap_ok(listen_differs("10.0.0.2:7400"), "or another host's address");
 	place("listen = 0.0.0.0:7400\n" TWO_HOSTS, 1);
 	tap_ok(listen_differs("10.0.0.1:7400"), "a listen setting is compared exactly");
+	interfaces = "10.0.0.1 10.0.0.5";
+	own_answer = "10.0.0.1";
+	place(TWO_HOSTS, 1);
+	tap_ok(listen_differs("10.0.0.5:7400"), "so is a name with a fixed record");
+}
+
+static void test_rejections(void)
+{
+	struct conf_peer peer = { .host = "host1", .port = 7400 };
+
+	interfaces = "10.0.0.1";
+	own_answer = interfaces;
+	resolve_peer(&peer, AF_INET);
+	resolve_reject_own(&peer);
+	tap_ok(peer.error == EXIT_USAGE && !peer.address.family &&
+	       strstr(peer.problem, "whichever addresses"),
+	       "a name that follows the host's addresses yields none");
+	resolve_peer(&peer, AF_INET);
+	resolve_peer(&peer, AF_INET6);
+	tap_ok(peer.error == EXIT_MISSING && !peer.address.family,
+	       "a failed lookup does not keep the earlier address");
+	check("it names the missing family", peer.problem, "host1 has no IPv6 address");
 }
 
 int main(void)
@@ -237,5 +264,7 @@ int main(void)
 	test_answers();
 	test_files();
 	test_running_nodes();
+	test_rejections();
+	tap_ok(!interface_lists, "every list of interfaces is freed");
 	return tap_done();
 }
