@@ -10,6 +10,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "../lib/filler.h"
 #include "bench/latency.h"
 #include "bench/load.h"
 #include "captured.h"
@@ -307,6 +308,8 @@ static void test_closed_loop(void)
 	code = run("-j kv --clients 7 --seconds 0.3 --size 100");
 	holds(!code && kernel.most == 7 && kernel.length == 100 && kernel.differ, code,
 	      "closed loop: as many in flight as there are clients");
+	holds(filler_match(kernel.last, kernel.length) == FILLER_YES, code,
+	      "its values can be recognized as filler");
 	holds(number("sent") == kernel.seen && number("chosen") == kernel.seen &&
 	      number("count") == kernel.seen && number("min") >= 20000 &&
 	      number("p50") >= 20000 && number("max") >= number("p99"), code,

@@ -38,6 +38,7 @@ static struct scene {
 	bool unchecked;		/* the client began before log format 6 */
 	uint8_t late_format;	/* if not 0, the log's format once the last slot is delivered */
 	const char *rival;	/* another run adds these values after this one's first */
+	bool elections;		/* each new slot has a ballot of its own */
 	bool silent;		/* a queued command gets no result */
 	unsigned int change_ms;	/* if not 0, the node has @next_state from this time on */
 	uint8_t next_state;
@@ -219,7 +220,7 @@ void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 		scene.log[newest] = letter;
 		strcat(scene.log, newest ? "" : scene.rival ?: "");
 		reply.slot = newest + 1;
-		reply.ballot = 1 << 16 | 2;
+		reply.ballot = (scene.elections ? reply.slot : 1) << 16 | 2;
 	}
 	if (reply.error != EALREADY)
 		reply.newest = 0;
@@ -481,6 +482,10 @@ static void test_values(void)
 	reset_node(5);
 	CASE("a retry is marked", "propose kv a --client 7 --seq 1", 0,
 	     "slot 1  ballot *  1.500 ms  duplicate\n", .log = "a");
+	CASE("it has a ballot of zero", "-j propose kv a --client 7 --seq 1", 0,
+	     "{\"slot\":1,\"ballot\":\"0.0\",*\n", .log = "a");
+	CASE("each row has its own ballot", "propose kv a b", 0,
+	     "slot 1  ballot 1.2  *\nslot 2  ballot 2.2  *\n", .elections = true);
 	CASE("a dash is standard input", "propose kv -", 0, "slot 1  ballot 1.2  1.500 ms\n",
 	     .input = "x\ny", .terminals = 6, .calls = "x ");
 	CASE("unless other values follow", "-b propose kv - a", 0, "1\n2\n", .calls = "-1a2@1 ");
@@ -561,6 +566,13 @@ static void test_current_readers(void)
 	     .error = EIO);
 	CASE("--sync prints nothing then", LEARN " --sync", 4, "paxosctl: no quorum*\n", .log = "a",
 	     .error = EHOSTUNREACH);
+	CASE("a barrier without an answer times out", LEARN, 4,
+	     "a\n" DOUBT("timed out after 10.0 s*"), .log = "a", .silent = true, .timed = true,
+	     .calls = "barrier 15 s");
+	CASE("a stop leaves no doubt about a barrier's outcome", "barrier kv", 2,
+	     "paxosctl: the group was stopped on this node\n", .error = ESHUTDOWN);
+	CASE("a group that vanishes after the barrier is an error", LEARN " --sync", 5,
+	     "paxosctl: No such file or directory\n", .log = "ab", .late_s = 2, .down_s = 3);
 	CASE("the loss of the quorum ends the wait for the barrier", LEARN, 4,
 	     "a\n" DOUBT("no-quorum"), .log = "a", .silent = true, .change_ms = 1000,
 	     .next_state = PAXOS_STATE_NO_QUORUM, .timed = true, .calls = "barrier 1 s");
@@ -576,8 +588,12 @@ static void test_current_readers(void)
 	node.disk_size = 16 << 20;
 	CASE("mode basic passes a barrier too", LEARN, 0, "a\n", .log = "a", .calls = "barrier ");
 	node.peer[0].voter = true;
+	node.peer[1].full = true;
+	node.peer[node.peers] = (struct ipc_peer) { .voter = true, .full = true };
+	CASE("also if a learner or a former voter is full", LEARN, 0, "a\n", .log = "a",
+	     .calls = "barrier ");
 	node.peer[0].full = true;
-	CASE("but not at the cost of a full peer", LEARN, 4, "a\n" DOUBT("a journal is full*"),
+	CASE("but not at the cost of a full voter", LEARN, 4, "a\n" DOUBT("a journal is full*"),
 	     .log = "a", .calls = "");
 	node.room = PAXOS_ROOM_FULL;
 	node.disk_used = 11 << 20;
@@ -593,9 +609,19 @@ static void test_current_readers(void)
 	     .change_ms = 900, .next_state = PAXOS_STATE_OK, .calls = "barrier ");
 	CASE("but only for an election timeout", LEARN, 4, "a\n" DOUBT("no-quorum"), .log = "a",
 	     .timed = true, .calls = "1 s");
+	node.state_ms = node.election_ms;
+	CASE("and not at all once that has passed", LEARN, 4, "a\n" DOUBT("no-quorum"), .log = "a",
+	     .change_ms = 1, .next_state = PAXOS_STATE_OK, .calls = "");
+	node.state_ms = 0;
 	node.peer[0].heard = true;
 	CASE("a node that has lost its quorum fails at once", LEARN, 4, "a\n" DOUBT("no-quorum"),
 	     .log = "a", .timed = true, .calls = "0 s");
+	node.state = PAXOS_STATE_UNCONFIRMED;
+	CASE("a new node waits for its confirmation", LEARN, 0, "a\n", .log = "a",
+	     .change_ms = 900, .next_state = PAXOS_STATE_OK, .calls = "barrier ");
+	node.state = PAXOS_STATE_JOINING;
+	CASE("and a joining one for its admission", LEARN, 0, "a\n", .log = "a",
+	     .change_ms = 900, .next_state = PAXOS_STATE_OK, .calls = "barrier ");
 }
 
 static void test_guards(void)
