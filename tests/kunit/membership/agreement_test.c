@@ -262,6 +262,18 @@ static void it_is_said_as_older_modules_can_read_it(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, more, 1);
 }
 
+static void a_peer_that_has_lost_its_state_contradicts_nobody(struct kunit *test)
+{
+	struct paxos_replica *r = lab_start(test, 3, paxos_bit(A))->node[A].replica;
+
+	r->peer[B].config_digest = says(0, 0, 0);
+	paxos_crosscheck_update(r);
+	KUNIT_EXPECT_EQ(test, r->crosscheck.dissenters, paxos_bit(B));
+	r->peer[B].forgotten = true;
+	paxos_crosscheck_update(r);
+	KUNIT_EXPECT_EQ(test, r->crosscheck.dissenters, 0u);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(who_knows_less_of_the_log_does_not_differ),
 	KUNIT_CASE(who_lacks_a_configuration_differs),
@@ -271,6 +283,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(in_doubt_nobody_votes),
 	KUNIT_CASE(who_says_nothing_does_not_differ),
 	KUNIT_CASE(it_is_said_as_older_modules_can_read_it),
+	KUNIT_CASE(a_peer_that_has_lost_its_state_contradicts_nobody),
 	{}
 };
 

@@ -458,6 +458,33 @@ static void a_change_waits_for_no_periodic_hello(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, answer_of(lab, B)->outcome, PAXOS_OUTCOME_CHOSEN);
 }
 
+/* B votes for everything, but reports no durable commit index, so the change stays incomplete. */
+static void a_durable_commit_index_is_announced_once(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+	u64 ballot = lab_elect(lab, A);
+	u32 i;
+
+	lab_member(lab, A, PAXOS_MEMBER_MOVE, C, A, false, 7);
+	for (i = 0; i < 10 && r->commit + 1 < r->proposer.next_slot; i++) {
+		lab_write(lab, A);
+		say_accepted(lab, B, A, ballot, r->commit + 1,
+			     port_min(r->proposer.next_slot - r->commit - 1, 64ull));
+	}
+	KUNIT_ASSERT_EQ(test, r->commit + 1, view_of(lab, A)->governs);
+	/* Each step is longer than the minimum interval between two HELLOs. */
+	lab_tick(lab, A, 15);
+	lab_drop(lab, A, B, PAXOS_HELLO);
+	lab_tick(lab, A, 15);
+	lab_write(lab, A);
+	KUNIT_EXPECT_EQ(test, lab_drop(lab, A, B, PAXOS_HELLO), 1);
+	lab_tick(lab, A, 15);
+	lab_tick(lab, A, 15);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_HELLO), 0);
+	KUNIT_EXPECT_EQ(test, lab->node[A].answers, 0);
+}
+
 /*
  * Row 38: who missed the CONFIG at s does not propose beyond s + alpha, as it does
  * not know all up to t - alpha.
@@ -890,6 +917,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_index_is_given_back_clean),
 	KUNIT_CASE(addresses_outlast_a_full_queue),
 	KUNIT_CASE(a_change_requested_during_bootstrap_lists_every_disk),
+	KUNIT_CASE(a_durable_commit_index_is_announced_once),
 	{}
 };
 

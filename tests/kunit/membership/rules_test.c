@@ -216,6 +216,53 @@ static void a_refused_module_is_not_added(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 7)->why, PAXOS_WHY_OLDER);
 }
 
+static void finalization_waits_one_election_timeout_for_a_member(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 2, paxos_bit(A));
+
+	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_FINALIZE, .cookie = 9 });
+	lab_tick(lab, A, 999);
+	KUNIT_EXPECT_EQ(test, lab->node[A].answers, 0);
+	lab_tick(lab, A, 1);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 9)->why, PAXOS_WHY_NO_ANSWER);
+}
+
+/* Ask B to add C, whose HELLO has the version and format set in @lab.  Returns the reason. */
+static u8 refusal_of_c(struct lab *lab, u64 cookie)
+{
+	lab_member(lab, B, PAXOS_MEMBER_ADD, C, A, false, cookie);
+	lab_hello(lab, C, B, lab->node[C].disk, lab->node[C].session, lab->node[B].session, 0);
+	lab_live(lab, 100);
+	return lab_answer(lab, B, cookie)->why;
+}
+
+/* Indices are used in turn, so that of the first founder eventually goes to an applicant. */
+static void an_applicant_with_the_first_index_is_checked_too(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 2, 3);
+
+	lab_live(lab, 500);
+	lab_elect(lab, B);
+	lab_member(lab, B, PAXOS_MEMBER_REMOVE, A, A, true, 1);
+	lab_live(lab, 1000);
+	lab_power_cut(lab, A);
+	lab->node[B].replica->next_index = PAXOS_MEMBERS_MAX;
+	lab_power_cut(lab, lab_join(lab));
+	KUNIT_ASSERT_EQ(test, lab_node_at(lab, B, 0), C);
+
+	lab->version = PAXOS_VERSION_MIN_CODE - 1;
+	KUNIT_EXPECT_EQ(test, refusal_of_c(lab, 2), PAXOS_WHY_OLDER);
+	lab->version = 0;
+	lab_format(lab, C, 3);
+	lab_member(lab, B, PAXOS_MEMBER_ADD, C, A, false, 3);
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, B, 3)->why, PAXOS_WHY_NOT_JOINING);
+	lab_format(lab, C, 0);
+	lab_power_cut(lab, C);
+	lab->log_format = PAXOS_LOG_FORMAT - 1;
+	KUNIT_EXPECT_EQ(test, refusal_of_c(lab, 4), PAXOS_WHY_OLDER);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(finalization_names_a_refused_member),
 	KUNIT_CASE(a_refused_module_is_not_added),
@@ -228,6 +275,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(finalization_works_without_a_leader),
 	KUNIT_CASE(finalization_notices_a_member_that_just_stopped),
 	KUNIT_CASE(finalization_names_an_older_member),
+	KUNIT_CASE(finalization_waits_one_election_timeout_for_a_member),
+	KUNIT_CASE(an_applicant_with_the_first_index_is_checked_too),
 	{}
 };
 
