@@ -243,6 +243,50 @@ static void a_gap_is_filled_by_whoever_sees_it(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 2), "x");
 }
 
+/* Does A begin a round within four election timeouts, in which it hears only C? */
+static bool begins_round(struct lab *lab)
+{
+	u32 i;
+
+	for (i = 0; i < 40; i++) {
+		lab_hello(lab, C, A, lab->node[C].disk, lab->node[C].session,
+			  lab->node[A].session, ~0u);
+		lab_tick(lab, A, 100);
+		lab_write(lab, A);
+	}
+	return lab_count(lab, A, C, PAXOS_PREPARE);
+}
+
+static void a_gap_is_filled_if_the_peer_that_is_ahead_falls_silent(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, paxos_bit(A));
+
+	say_accept(lab, B, A, ballot_of(1, B), 2, "x", 1);
+	KUNIT_EXPECT_TRUE(test, begins_round(lab));
+}
+
+static void a_gap_below_the_last_slot_of_the_ring_is_filled(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, paxos_bit(A));
+
+	say_accept(lab, B, A, ballot_of(1, B), PAXOS_AHEAD, "x", 0);
+	KUNIT_EXPECT_TRUE(test, begins_round(lab));
+}
+
+static void a_change_that_has_taken_effect_leaves_no_gap(struct kunit *test)
+{
+	struct lab *lab = alone(test);
+	struct paxos_replica *r = lab->node[A].replica;
+	u64 promised;
+
+	lab_member(lab, A, PAXOS_MEMBER_MOVE, A, A, false, 1);
+	lab_live(lab, 500);
+	KUNIT_ASSERT_EQ(test, r->commit + 1, lab_view(lab, A)->governs);
+	promised = paxos_promised(r);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, paxos_promised(r), promised);
+}
+
 /* Row 24: acceptor 1 accepted (2,orange), 2 and 3 promised 2, proposer B died. */
 static void row_24_orange(struct kunit *test)
 {
@@ -575,6 +619,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_barrier_is_not_starved),
 	KUNIT_CASE(barriers_leave_an_empty_log_a_slot),
 	KUNIT_CASE(a_trim_finds_a_slot_where_room_is_low),
+	KUNIT_CASE(a_gap_is_filled_if_the_peer_that_is_ahead_falls_silent),
+	KUNIT_CASE(a_gap_below_the_last_slot_of_the_ring_is_filled),
+	KUNIT_CASE(a_change_that_has_taken_effect_leaves_no_gap),
 	{}
 };
 

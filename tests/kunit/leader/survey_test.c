@@ -158,6 +158,19 @@ static void a_thin_link_is_a_reason_only_once_the_leader_is_slow(struct kunit *t
 	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, PAXOS_REASON_BAD_LINK);
 }
 
+static void repeated_retransmissions_begin_a_survey(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	u32 i;
+
+	KUNIT_EXPECT_EQ(test, link_to_c(lab)->rounds, 0u);
+	for (i = 0; i < 6; i++) {
+		lab->node[A].replica->paths.path[C]->retransmitted++;
+		lab_live(lab, 240);
+	}
+	KUNIT_EXPECT_GT(test, link_to_c(lab)->rounds, 0u);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(steady_loss_is_a_fault),
 	KUNIT_CASE(a_restart_and_a_pause_are_not_a_fault),
@@ -165,6 +178,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_busy_peer_is_not_a_thin_link),
 	KUNIT_CASE(a_started_node_sends_no_train_before_the_peer_has_its_session),
 	KUNIT_CASE(a_thin_link_is_a_reason_only_once_the_leader_is_slow),
+	KUNIT_CASE(repeated_retransmissions_begin_a_survey),
 	{}
 };
 

@@ -128,6 +128,18 @@ static void without_a_leader_it_is_given_up(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, answer(lab, A)->why, PAXOS_WHY_NO_LEADER);
 }
 
+static void a_successor_may_lack_a_whole_window(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	struct paxos_message m = {
+		.type = PAXOS_TRANSFER, .ballot = ballot_of(4, C), .slot = A + 1,
+		.commit = PAXOS_WINDOW,
+	};
+
+	lab_say(lab, C, A, &m, NULL, 0);
+	KUNIT_EXPECT_GT(test, lab->node[A].replica->ballot, m.ballot);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_leader_hands_over),
 	KUNIT_CASE(any_node_may_be_asked),
@@ -135,6 +147,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(only_a_voter_that_has_caught_up_is_taken),
 	KUNIT_CASE(who_does_not_lead_hands_nothing_over),
 	KUNIT_CASE(without_a_leader_it_is_given_up),
+	KUNIT_CASE(a_successor_may_lack_a_whole_window),
 	{}
 };
 

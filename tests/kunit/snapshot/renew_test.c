@@ -183,6 +183,23 @@ static void votes_beyond_the_window_are_kept(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, accepted_text(lab, A, slot), "far");
 }
 
+static void a_corrupt_value_in_the_last_slot_of_the_ring_prevents_renewal(struct kunit *test)
+{
+	struct lab *lab = nothing_to_trim(test);
+	struct node *node = &lab->node[A];
+	u64 slot = 2 + PAXOS_AHEAD, began = node->start.sequence;
+
+	say_accept(lab, B, A, lab->node[B].replica->ballot, slot, "far", 2);
+	lab_settle(lab);
+	lab_power_cut(lab, A);
+	KUNIT_ASSERT_TRUE(test, lab_rot(lab, A, slot));
+	lab_boot(lab, A);
+	node->fx->journal_renew_due = true;
+	lab_tick(lab, A, 100);
+	lab_settle(lab);
+	KUNIT_EXPECT_EQ(test, node->start.sequence, began);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(who_cannot_begin_anew_asks_for_a_round),
 	KUNIT_CASE(the_journal_begins_with_all_that_was_said),
@@ -190,6 +207,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(scarce_space_moves_the_chosen_slots_too),
 	KUNIT_CASE(a_slot_that_has_left_the_memory_prevents_renewal),
 	KUNIT_CASE(votes_beyond_the_window_are_kept),
+	KUNIT_CASE(a_corrupt_value_in_the_last_slot_of_the_ring_prevents_renewal),
 	{}
 };
 

@@ -128,8 +128,8 @@ static void a_second_trim_waits_for_the_first(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[C].trimmed, 4ull);
 }
 
-/* The engine can step the end of one trim's write and the next trim without a flush between. */
-static void consecutive_trims_each_free_space(struct kunit *test)
+/* C trims through slot 3 of 5.  The end of that write is stepped, but no flush follows. */
+static struct lab *trim_without_flush(struct kunit *test)
 {
 	struct paxos_event written = { .type = PAXOS_EVENT_WRITTEN };
 	struct lab *lab = trimmer(test);
@@ -142,10 +142,49 @@ static void consecutive_trims_each_free_space(struct kunit *test)
 	written.lsn = node->written;
 	written.now_us = lab->now_us;
 	paxos_replica_step(node->replica, &written, node->fx);
+	return lab;
+}
+
+/* The engine can step the end of one trim's write and the next trim without a flush between. */
+static void consecutive_trims_each_free_space(struct kunit *test)
+{
+	struct lab *lab = trim_without_flush(test);
+	struct node *node = &lab->node[C];
+
 	lab_trim(lab, C, 4, 2);
 	KUNIT_EXPECT_EQ(test, node->trimmed, 3ull);
+	expect_answer(lab, C, 1, PAXOS_OUTCOME_CHOSEN, 0, 3);
 	lab_write(lab, C);
 	KUNIT_EXPECT_EQ(test, node->trimmed, 4ull);
+}
+
+/* The same holds if the table of a snapshot through @slot follows the trim. */
+static void snapshot_follows_trim(struct kunit *test, u64 slot)
+{
+	struct lab *lab = trim_without_flush(test);
+	struct node *node = &lab->node[C];
+
+	*node->table = node->replica->table;
+	node->table->slot = slot;
+	if (slot > node->replica->delivered)
+		paxos_trim_jump(node->replica, node->table, 2, node->fx);
+	else
+		paxos_trim_to_snapshot(node->replica, node->table, 2, node->fx);
+	lab_tick(lab, C, 0);
+	KUNIT_EXPECT_EQ(test, node->trimmed, 3ull);
+	expect_answer(lab, C, 1, PAXOS_OUTCOME_CHOSEN, 0, 3);
+	lab_write(lab, C);
+	expect_answer(lab, C, 2, PAXOS_OUTCOME_CHOSEN, 0, slot);
+}
+
+static void a_jump_completes_the_previous_trim(struct kunit *test)
+{
+	snapshot_follows_trim(test, 20);
+}
+
+static void a_snapshot_of_delivered_slots_completes_the_previous_trim(struct kunit *test)
+{
+	snapshot_follows_trim(test, 5);
 }
 
 /* From the table that the superblock names, and from where what is above it begins. */
@@ -456,6 +495,17 @@ static void a_full_journal_with_a_gap_needs_a_snapshot(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, view_of(lab, C)->snapshot, 0ull);
 }
 
+static void a_full_journal_without_a_gap_needs_no_snapshot(struct kunit *test)
+{
+	struct lab *lab = trimmer(test);
+
+	learn(lab, 2);
+	lab_trim(lab, C, 2, 1);
+	lab->node[C].fx->journal_full = true;
+	hear_of_commit(lab, 20);
+	KUNIT_EXPECT_EQ(test, view_of(lab, C)->snapshot, 0ull);
+}
+
 /* A's disk hangs for good: it talks, and gives nothing; B has trimmed what C lacks. */
 static void who_talks_but_does_not_answer_has_no_old_slots(struct kunit *test)
 {
@@ -762,6 +812,21 @@ static void a_snapshot_beyond_the_log_is_refused(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, lab->node[C].replica->install.active);
 }
 
+static void a_refusal_of_a_snapshot_waits_for_room_among_the_answers(struct kunit *test)
+{
+	struct lab *lab = trimmer(test);
+	struct node *node = &lab->node[C];
+
+	lab_install(lab, C, 25, 9);
+	paxos_peer_on_trim_report(node->replica, A, 30);
+	node->fx->answers = PAXOS_ANSWERS_MAX;
+	paxos_install_flush(node->replica, node->fx);
+	KUNIT_EXPECT_EQ(test, node->fx->answers, PAXOS_ANSWERS_MAX);
+	node->fx->answers = 0;
+	lab_tick(lab, C, 0);
+	expect_answer(lab, C, 9, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_TRIMMED, 30);
+}
+
 static void a_snapshot_waits_for_an_absent_peer(struct kunit *test)
 {
 	struct lab *lab = trimmer(test);
@@ -1059,6 +1124,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_joiner_begins_with_the_first_table),
 	KUNIT_CASE(a_late_joiner_needs_a_snapshot),
 	KUNIT_CASE(who_refused_is_asked_again_after_its_restart),
+	KUNIT_CASE(a_jump_completes_the_previous_trim),
+	KUNIT_CASE(a_snapshot_of_delivered_slots_completes_the_previous_trim),
+	KUNIT_CASE(a_full_journal_without_a_gap_needs_no_snapshot),
+	KUNIT_CASE(a_refusal_of_a_snapshot_waits_for_room_among_the_answers),
 	{}
 };
 
