@@ -316,6 +316,128 @@ static void only_a_later_agreement_ends_a_difference(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, differs(lab));
 }
 
+/* Three replicas that have exchanged their HELLOs, for the cases that need no leader. */
+static struct lab *start_idle(struct kunit *test)
+{
+	return lab_start(test, 3, 7);
+}
+
+/* @r installs a snapshot of @slot, whose checksum is the one that advance() gives for @salt. */
+static void jump(struct paxos_replica *r, u64 slot, u64 salt)
+{
+	r->table.log_format = PAXOS_LOG_FORMAT_CHECKED;
+	r->table.slot = slot;
+	r->table.history = paxos_mix(slot + salt);
+	paxos_history_jump(r);
+}
+
+static void a_snapshot_discards_the_milestones(struct kunit *test)
+{
+	const u64 same_index = PAXOS_HISTORY_STEP * (1 + PAXOS_HISTORY_MILESTONES);
+	struct lab *lab = start_idle(test);
+
+	jump(replica(lab, A), PAXOS_HISTORY_STEP, 0);
+	jump(replica(lab, A), same_index + 2 * PAXOS_HISTORY_RECENT, 0);
+	jump(replica(lab, C), same_index, 0);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+}
+
+static void the_oldest_recent_checksum_is_the_last_to_be_compared(struct kunit *test)
+{
+	struct lab *lab = start_idle(test);
+
+	jump(replica(lab, A), 5, 0);
+	advance(replica(lab, A), 5 + PAXOS_HISTORY_RECENT, 0);
+	jump(replica(lab, C), 5, 1);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	jump(replica(lab, C), 6, 1);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+}
+
+static void an_awaited_sample_is_compared_as_soon_as_its_slot_is_delivered(struct kunit *test)
+{
+	struct lab *lab = start_idle(test);
+	struct paxos_replica *r = replica(lab, A);
+
+	jump(r, 99, 0);
+	jump(replica(lab, C), 100, 1);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	advance(r, 100, 0);
+	paxos_history_update(r);
+	KUNIT_EXPECT_EQ(test, r->history.differing, paxos_bit(C));
+}
+
+static void a_repeated_sample_is_no_new_difference(struct kunit *test)
+{
+	struct lab *lab = start_idle(test);
+	struct paxos_replica *r = replica(lab, A);
+	u64 found_us = ++r->now_us;
+
+	jump(r, 100, 0);
+	jump(replica(lab, C), 100, 1);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+	KUNIT_EXPECT_TRUE(test, r->peer[C].hello_due);
+	r->peer[C].hello_due = false;
+	r->now_us++;
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+	KUNIT_EXPECT_FALSE(test, r->peer[C].hello_due);
+	KUNIT_EXPECT_EQ(test, r->history.disputed_us, found_us);
+}
+
+static void a_snapshot_of_the_disputed_slot_ends_the_difference(struct kunit *test)
+{
+	struct lab *lab = start_idle(test);
+
+	jump(replica(lab, A), 100, 0);
+	jump(replica(lab, C), 100, 1);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+	jump(replica(lab, C), 100, 0);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+}
+
+static void a_difference_is_reported_to_that_peer_only(struct kunit *test)
+{
+	struct paxos_history_sample sample = { .slot = 100, .checksum = 1 };
+	struct paxos_replica *r = replica(start_idle(test), C);
+
+	jump(r, 100, 0);
+	paxos_history_on_hello(r, A, &sample, 0);
+	KUNIT_EXPECT_EQ(test, paxos_history_report(r, A), 100);
+	KUNIT_EXPECT_EQ(test, paxos_history_report(r, B), 0);
+	KUNIT_EXPECT_EQ(test, paxos_history_report(r, -1), 0);
+}
+
+static void an_index_beyond_the_members_never_differs(struct kunit *test)
+{
+	struct paxos_replica *r = replica(start_idle(test), A);
+
+	r->peer[D].history.reported = 100;
+	paxos_history_update(r);
+	KUNIT_EXPECT_EQ(test, r->history.differing, 0);
+}
+
+static void a_node_that_is_outvoted_on_the_members_has_not_diverged(struct kunit *test)
+{
+	struct paxos_replica *r = replica(start_idle(test), A);
+
+	r->crosscheck.outvoted = true;
+	r->crosscheck.dissenters = paxos_bit(B) | paxos_bit(C);
+	KUNIT_EXPECT_EQ(test, paxos_health_impairment(r), PAXOS_REASON_MEMBERSHIP_CONFLICT);
+	r->history.disputing = paxos_bit(B);
+	KUNIT_EXPECT_EQ(test, paxos_health_impairment(r), PAXOS_REASON_HISTORY_DIFFERS);
+}
+
+static void a_verdict_on_the_first_slot_after_a_salvage_stands(struct kunit *test)
+{
+	struct paxos_replica *r = replica(start_idle(test), A);
+
+	r->settings.salvage_slot = 100;
+	paxos_history_restore(r, 99);
+	KUNIT_EXPECT_EQ(test, r->history.diverged, 0);
+	paxos_history_restore(r, 100);
+	KUNIT_EXPECT_EQ(test, r->history.diverged, 100);
+}
+
 /* A has restarted at @slot, and then hears that B and C choose slots far behind it. */
 static struct paxos_replica *start_far_ahead(struct kunit *test, u64 slot)
 {
@@ -349,6 +471,67 @@ static void unheard_members_of_the_largest_group_do_not_differ(struct kunit *tes
 	paxos_history_update(r);
 	r->members = 3;
 	KUNIT_EXPECT_EQ(test, r->history.differing, paxos_bit(B) | paxos_bit(C));
+}
+
+#define FAR	(PAXOS_WIDE_AHEAD + 101)	/* just too far for a peer at slot 100 */
+
+/* A has restarted at slot FAR, and B and C work at slot 100. */
+static struct paxos_replica *start_just_too_far(struct kunit *test)
+{
+	struct paxos_replica *r = replica(start_idle(test), A);
+	u8 node;
+
+	jump(r, FAR, 0);
+	paxos_history_start(r);
+	for (node = B; node <= C; node++) {
+		r->peer[node].leader_ballot = ballot_of(2, B);
+		r->peer[node].config_digest.known = true;
+		r->peer[node].config_digest.through = 100;
+	}
+	return r;
+}
+
+static u32 ignored(struct paxos_replica *r)
+{
+	paxos_history_update(r);
+	return r->history.ignored;
+}
+
+static void only_a_majority_that_cannot_have_the_last_slot_proves_a_rollback(struct kunit *test)
+{
+	struct paxos_replica *r = start_just_too_far(test);
+	struct paxos_quorum older = r->older;
+
+	r->peer[C].config_digest.through++;
+	KUNIT_EXPECT_EQ(test, ignored(r), 0);
+	r->peer[C].config_digest.through--;
+
+	/* A peer that has lost its state is behind for that reason. */
+	r->peer[C].forgotten = true;
+	KUNIT_EXPECT_EQ(test, ignored(r), 0);
+	r->peer[C].forgotten = false;
+
+	/* C is being added, so A and the absent D may have accepted the last slot. */
+	r->older.voters = paxos_bit(A) | paxos_bit(B) | paxos_bit(D);
+	KUNIT_EXPECT_EQ(test, ignored(r), 0);
+	r->older = older;
+
+	r->table.log_format--;
+	KUNIT_EXPECT_EQ(test, ignored(r), 0);
+	r->table.log_format++;
+	KUNIT_EXPECT_EQ(test, ignored(r), paxos_bit(B) | paxos_bit(C));
+}
+
+static void a_peer_far_behind_waits_an_election_timeout_for_the_unheard(struct kunit *test)
+{
+	struct paxos_replica *r = start_just_too_far(test);
+
+	r->peer[C].config_digest.known = false;
+	r->now_us += paxos_election_us(r) - 1;
+	KUNIT_EXPECT_EQ(test, ignored(r), paxos_bit(B));
+	KUNIT_EXPECT_EQ(test, r->history.differing, 0);
+	r->now_us++;
+	KUNIT_EXPECT_EQ(test, ignored(r), 0);
 }
 
 /* The checksum after @entry, which follows @noops no-ops. */
@@ -396,8 +579,19 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(forgotten_checksums_prove_nothing),
 	KUNIT_CASE(a_node_that_always_lags_compares_an_earlier_sample),
 	KUNIT_CASE(only_a_later_agreement_ends_a_difference),
+	KUNIT_CASE(a_snapshot_discards_the_milestones),
+	KUNIT_CASE(the_oldest_recent_checksum_is_the_last_to_be_compared),
+	KUNIT_CASE(an_awaited_sample_is_compared_as_soon_as_its_slot_is_delivered),
+	KUNIT_CASE(a_repeated_sample_is_no_new_difference),
+	KUNIT_CASE(a_snapshot_of_the_disputed_slot_ends_the_difference),
+	KUNIT_CASE(a_difference_is_reported_to_that_peer_only),
+	KUNIT_CASE(an_index_beyond_the_members_never_differs),
+	KUNIT_CASE(a_node_that_is_outvoted_on_the_members_has_not_diverged),
+	KUNIT_CASE(a_verdict_on_the_first_slot_after_a_salvage_stands),
 	KUNIT_CASE(a_majority_far_behind_differs_until_the_members_change),
 	KUNIT_CASE(unheard_members_of_the_largest_group_do_not_differ),
+	KUNIT_CASE(only_a_majority_that_cannot_have_the_last_slot_proves_a_rollback),
+	KUNIT_CASE(a_peer_far_behind_waits_an_election_timeout_for_the_unheard),
 	KUNIT_CASE(the_checksum_covers_the_slot_the_id_and_the_value),
 	{}
 };
