@@ -56,6 +56,27 @@ static void the_slot_index_has_its_own_reserve(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, slots_left_at(paxos_journal_low), PAXOS_SLOTS_LOW - 1);
 }
 
+static void the_usage_tells_filling_full_and_low_apart(struct kunit *test)
+{
+	struct paxos_journal *journal;
+	struct paxos_usage usage;
+
+	lab_start(test, 3, paxos_bit(A));
+	journal = disks[A].journal;
+	while (!paxos_journal_filling(journal))
+		journal->archive.highest++;
+	paxos_journal_usage(journal, &usage);
+	KUNIT_EXPECT_TRUE(test, usage.filling && !usage.full && !usage.low);
+	while (!paxos_journal_full(journal))
+		journal->archive.highest++;
+	paxos_journal_usage(journal, &usage);
+	KUNIT_EXPECT_TRUE(test, usage.filling && usage.full && !usage.low);
+	journal->archive.highest = journal->archive.slots;
+	paxos_journal_usage(journal, &usage);
+	KUNIT_EXPECT_TRUE(test, usage.filling && usage.full && usage.low);
+	journal->archive.highest = 0;
+}
+
 static void a_low_journal_trims_only_if_that_frees_enough(struct kunit *test)
 {
 	struct lab *lab = bulk_start(test, 1, PAXOS_VALUE_MAX);
@@ -76,6 +97,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(it_follows_the_bytes),
 	KUNIT_CASE(it_follows_the_slots),
 	KUNIT_CASE(the_slot_index_has_its_own_reserve),
+	KUNIT_CASE(the_usage_tells_filling_full_and_low_apart),
 	KUNIT_CASE(a_low_journal_trims_only_if_that_frees_enough),
 	{}
 };

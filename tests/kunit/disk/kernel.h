@@ -19,6 +19,8 @@ struct list_head {
 
 /* Memory: only lazy buffers and chunks of the index can fail, while this is set. */
 extern bool allocations_fail;
+/* While this is set, kvcalloc() fails. */
+extern bool arrays_fail;
 /* While this is set, only the reserves are left. */
 extern bool memory_is_low;
 /* While this is set, clean pages fill the memory.  PF_MEMALLOC prevents their reclaim. */
@@ -53,7 +55,7 @@ extern struct task_struct {
 #define kzalloc(size, gfp)		calloc(1, size)
 #define kvmalloc(size, gfp)		malloc(size)
 #define kvzalloc(size, gfp)		calloc(1, size)
-#define kvcalloc(count, size, gfp)	calloc(count, size)
+#define kvcalloc(count, size, gfp)	(arrays_fail ? NULL : calloc(count, size))
 #define kstrdup(text, gfp)		strdup(text)
 #define vfree(memory)			free(memory)
 #define kfree(memory)			free(memory)

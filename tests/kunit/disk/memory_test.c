@@ -56,6 +56,18 @@ static void failed_allocations_are_retried(struct kunit *test)
 		KUNIT_ASSERT_EQ(test, read_slot(slot, true), 0);
 }
 
+/* The leak checker notices what a failed attempt leaves behind. */
+static void a_log_is_created_whole_or_not_at_all(struct kunit *test)
+{
+	lab_start(test, 3, paxos_bit(A));
+	allocations_fail = true;
+	KUNIT_EXPECT_NULL(test, paxos_log_new(disks[A].journal));
+	allocations_fail = false;
+	arrays_fail = true;
+	KUNIT_EXPECT_NULL(test, paxos_log_new(disks[A].journal));
+	arrays_fail = false;
+}
+
 static void idle_memory_is_freed(struct kunit *test)
 {
 	struct lab *lab = with_slots(test, false);
@@ -173,6 +185,7 @@ static void a_grown_log_keeps_its_slots_and_holds_more(struct kunit *test)
 
 static struct kunit_case cases[] = {
 	KUNIT_CASE(failed_allocations_are_retried),
+	KUNIT_CASE(a_log_is_created_whole_or_not_at_all),
 	KUNIT_CASE(idle_memory_is_freed),
 	KUNIT_CASE(storage_allocates_in_advance),
 	KUNIT_CASE(storage_takes_no_reserves_in_advance),

@@ -9,7 +9,7 @@
 #include "../../../kmod/extack.h"
 
 struct disk disks[NODES_MAX];
-bool allocations_fail, memory_is_low, memory_is_cached;
+bool allocations_fail, arrays_fail, memory_is_low, memory_is_cached;
 struct task_struct the_task;
 
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)

@@ -128,6 +128,48 @@ static void only_a_trial_ends_the_suspension_and_clears_the_record(struct kunit 
 	KUNIT_EXPECT_TRUE(test, paxos_offload_allowed(&offload, SECOND_US + 60));
 }
 
+/* Is offload suspended once two of @sends segmented sends are lost, the last at time 40? */
+static bool two_losses_suspend(struct paxos_offload *offload, u32 sends)
+{
+	*offload = (struct paxos_offload) {};
+	for (; sends > 2; sends--)
+		paxos_offload_arrived(offload, 1);
+	paxos_offload_lost(offload, 10, 20);
+	paxos_offload_lost(offload, 30, 40);
+	return !paxos_offload_allowed(offload, 40);
+}
+
+static void one_loss_in_32_is_the_most_that_is_tolerated(struct kunit *test)
+{
+	struct paxos_offload offload;
+
+	KUNIT_EXPECT_FALSE(test, two_losses_suspend(&offload, 64));
+	KUNIT_EXPECT_TRUE(test, two_losses_suspend(&offload, 63));
+}
+
+static void the_first_pause_lasts_a_second_despite_late_arrivals(struct kunit *test)
+{
+	struct paxos_offload offload;
+
+	KUNIT_ASSERT_TRUE(test, two_losses_suspend(&offload, 2));
+	/* This one left just before the suspension, in the same microsecond. */
+	paxos_offload_arrived(&offload, 40);
+	KUNIT_EXPECT_FALSE(test, paxos_offload_allowed(&offload, 39 + SECOND_US));
+	KUNIT_EXPECT_TRUE(test, paxos_offload_allowed(&offload, 40 + SECOND_US));
+}
+
+static void a_tally_is_halved_at_256_sends(struct kunit *test)
+{
+	struct paxos_offload offload = {};
+
+	paxos_offload_count_singles(&offload, 10, true);
+	paxos_offload_count_singles(&offload, 245, false);
+	KUNIT_EXPECT_EQ(test, offload.single.lost, 10);
+	paxos_offload_count_singles(&offload, 1, false);
+	KUNIT_EXPECT_EQ(test, offload.single.sends, 128);
+	KUNIT_EXPECT_EQ(test, offload.single.lost, 5);
+}
+
 /* The link is so slow that several ACKs report parts of the segmented send. */
 static void each_send_counts_once(struct kunit *test)
 {
@@ -152,6 +194,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(one_overflow_is_congestion),
 	KUNIT_CASE(trials_become_rarer_until_one_succeeds),
 	KUNIT_CASE(only_a_trial_ends_the_suspension_and_clears_the_record),
+	KUNIT_CASE(one_loss_in_32_is_the_most_that_is_tolerated),
+	KUNIT_CASE(the_first_pause_lasts_a_second_despite_late_arrivals),
+	KUNIT_CASE(a_tally_is_halved_at_256_sends),
 	KUNIT_CASE(each_send_counts_once),
 	{}
 };
