@@ -330,6 +330,7 @@ static void test_history(void)
 	report.as_text = true;
 	run(true);
 	check(prints("5 bytes, after slot 0\n") && prints(": diverged slot 3\n") &&
+	      prints("\nhistory     checksum ") &&
 	      prints("; last value in slot 3; window widened in slot 2\n") &&
 	      prints("suspended: this log differs from the majority's by slot 3"),
 	      "also in the text");
