@@ -1125,6 +1125,53 @@ static void a_view_has_the_members_and_the_peers_that_are_up(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, sm_all_have_trimmed(&a->view, 5));
 }
 
+/* Does node 2 count as a writer of checkpoints, given what is in @exchange? */
+static bool peer_runs(const struct paxos_exchange *exchange, bool raw)
+{
+	static const struct paxos_usage usage = { .size = 100, .used = 40, .filling = true };
+
+	a->view = (struct sm_view) { .members = 2, .member = { { .node = 1 }, { .node = 2 } } };
+	sm_view_journals(&a->view, &usage, 7, exchange, raw);
+	return a->view.member[1].runs;
+}
+
+static void a_view_has_the_journals_and_the_ready_machines(struct kunit *test)
+{
+	static struct paxos_peer_report peer;
+	const struct paxos_exchange exchange = { .peer[3] = &peer };
+	const struct sm_member *member = a->view.member;
+	struct paxos_report *last = &peer.report.claim[1].report;
+
+	memset(&peer, 0, sizeof(peer));
+	peer.node = 2;
+	peer.report.size = 200;
+	peer.report.used = 50;
+	peer.report.trim = 8;
+	peer.report.wanted = 9;
+	peer.report.claims = 2;
+	last->presence = PAXOS_PRESENCE_RUNNING;
+	last->ready = true;
+	KUNIT_EXPECT_TRUE(test, peer_runs(&exchange, false) && a->view.scarce && !a->view.raw);
+	KUNIT_EXPECT_TRUE(test, member[0].size == 100 && member[0].used == 40);
+	KUNIT_EXPECT_TRUE(test, member[1].size == 200 && member[1].used == 50);
+	KUNIT_EXPECT_TRUE(test, member[0].trim == 7 && member[1].trim == 8 && member[1].needs == 9);
+	KUNIT_EXPECT_FALSE(test, member[2].runs);
+
+	peer.report.claims = 1;
+	KUNIT_EXPECT_FALSE(test, peer_runs(&exchange, false));
+	peer.report.claims = 2;
+	last->ready = false;
+	KUNIT_EXPECT_FALSE(test, peer_runs(&exchange, false));
+	last->ready = true;
+	last->presence = PAXOS_PRESENCE_ABSENT;
+	KUNIT_EXPECT_FALSE(test, peer_runs(&exchange, false));
+
+	/* A raw machine is assumed to run, even without a current report. */
+	peer.outdated = true;
+	KUNIT_EXPECT_TRUE(test, peer_runs(&exchange, true) && a->view.raw && !member[1].size);
+	KUNIT_EXPECT_FALSE(test, member[2].runs);
+}
+
 static void readiness_follows_the_lag_in_time(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, changes_at(90), 0);
@@ -1185,6 +1232,43 @@ static void scarce_space_makes_any_node_follow_durable_trims(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, sm_follow_trims(&awaited, &a->view), 0ull);
 	a->view.member[1].trim = 10;
 	KUNIT_EXPECT_EQ(test, sm_follow_trims(&awaited, &a->view), 10ull);
+}
+
+/* The machine allows a trim through slot 5.  The peer has trimmed through slot 10. */
+static void trim_points_come_from_the_machine_or_the_peers(struct kunit *test)
+{
+	static const struct {
+		bool raw, works, scarce;
+		u64 needs, snapshot, trim, skip;
+	} table[] = {
+		{ .works = true, .trim = 5 },
+		{ .works = true, .needs = 8, .trim = 5, .skip = 10 },
+		{ .works = true, .scarce = true, .trim = 10 },
+		{ .trim = 10 },
+		{ .needs = 8, .trim = 10, .skip = 10 },
+		{ .needs = 11, .snapshot = 11, .trim = 10 },
+		{ .raw = true, .needs = 8, .snapshot = 8 },
+		{ .raw = true, .works = true, .scarce = true, .trim = 5 },
+		{ .raw = true, .works = true, .needs = 8, .trim = 5, .skip = 10 },
+		{ .raw = true, .works = true, .needs = 11, .snapshot = 11, .trim = 5, .skip = 11 },
+	};
+	u32 i;
+
+	a->view.durable = 20;
+	a->view.commit = 20;
+	a->view.member[1].up = true;
+	a->view.member[1].trim = 10;
+	for (i = 0; i < ARRAY_SIZE(table); i++) {
+		struct paxos_trimming_input in = { .snapshot = table[i].snapshot };
+		struct sm_checkpoint awaited = {};
+
+		a->view.raw = table[i].raw;
+		a->view.scarce = table[i].scarce;
+		a->view.member[0].needs = table[i].needs;
+		sm_trim_points(&in, &awaited, &a->view, table[i].works, 5);
+		KUNIT_EXPECT_EQ_MSG(test, in.machine_trim, table[i].trim, "row %u", i);
+		KUNIT_EXPECT_EQ_MSG(test, in.machine_skip, table[i].skip, "row %u", i);
+	}
 }
 
 /* The table under "Space" in kmod/machine/README.md.  Each threshold is missed by @less bytes. */
@@ -1376,10 +1460,12 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_failed_or_detached_barrier_does_not_count),
 	KUNIT_CASE(a_node_serves_with_a_leader_or_in_mode_basic),
 	KUNIT_CASE(a_view_has_the_members_and_the_peers_that_are_up),
+	KUNIT_CASE(a_view_has_the_journals_and_the_ready_machines),
 	KUNIT_CASE(readiness_follows_the_lag_in_time),
 	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
 	KUNIT_CASE(a_leader_follows_trims_before_updates_stop),
 	KUNIT_CASE(scarce_space_makes_any_node_follow_durable_trims),
+	KUNIT_CASE(trim_points_come_from_the_machine_or_the_peers),
 	KUNIT_CASE(the_thresholds_are_exact),
 	KUNIT_CASE(a_peer_counts_while_it_is_up_and_has_trimmed_or_leads),
 	KUNIT_CASE(updates_wait_for_the_trim),
