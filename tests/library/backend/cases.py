@@ -114,6 +114,32 @@ def one_caller_writes_more_than_the_journals_hold():
         assert all(other.info().saved for other in others)
 
 
+def overfill_the_journals(handle):
+    for _ in range(250):
+        handle.submit(bytes(60000))
+
+
+@case
+def a_node_without_a_replica_trims_its_journal_in_time():
+    with started(Journal(), Journal()) as (group, one, _):
+        overfill_the_journals(one)
+        group.stop(2)
+        equal(one.submit(b"a"), 251)
+
+
+@case
+def a_node_without_a_replica_keeps_the_second_copy_of_a_value():
+    with started(Journal(), Journal()) as (group, one, two):
+        two.read()
+        group.stop(2)
+        with raises(paxos.Error, "full"):
+            overfill_the_journals(one)
+        assert not one.info().ready
+        group.start(2)
+        two.read()
+        one.submit(b"a")
+
+
 @case
 def a_node_that_was_down_fetches_a_snapshot():
     with started(Journal(), Journal(), machine := Journal()) as (group, one, _, three):
@@ -122,6 +148,19 @@ def a_node_that_was_down_fetches_a_snapshot():
         group.trim()
         group.start(3)
         equal((three.submit(b"b"), machine.restores), (2, 1))
+
+
+@case
+def a_replica_may_open_after_a_submitter_on_its_node():
+    with started(Journal()) as (group, one), paxos.Submitter(group.name(2)) as submitter:
+        group.stop(3)
+        submitter.submit(b"a")
+        with replica(group, 2) as two:
+            one.close()
+            group.trim()
+            group.start(3)
+            with replica(group, 3) as three:
+                equal((three.submit(b"b"), two.submit(b"c")), (2, 3))
 
 
 @case
@@ -364,6 +403,142 @@ def a_storage_that_differs_is_refused_if_it_is_verified():
                 two.read()
         with replica(group, 2, machine) as two:
             two.read()
+
+
+class Counter(paxos.DiskStateMachine):
+    """Its storage is the object itself, which outlasts a replica."""
+
+    count = digests = saves = 0
+
+    def apply(self, value):
+        self.count += 1
+
+    def sync(self):
+        return self.position
+
+    def digest(self):
+        self.digests += 1
+        return self.count
+
+    def save(self, file):
+        self.saves += 1
+        file.write(bytes([self.count]))
+
+    def restore(self, file):
+        self.count = file.read()[0]
+
+
+QUARANTINE = "the storage is in doubt, and waits for another host to confirm it"
+VERIFY = {"verify_storage": True}
+DOUBT = {"verify_storage": True, "doubt_storage": True}
+
+
+@contextlib.contextmanager
+def stopped_counters(*counts):
+    """The counters have applied one value, and were then set to these counts."""
+    def start(node, **keywords):
+        return stack.enter_context(replica(group, node, machines[node - 1], **keywords))
+
+    machines = [Counter() for _ in counts]
+    with contextlib.closing(Group()) as group, contextlib.ExitStack() as stack:
+        replicas = [start(node) for node in range(1, len(counts) + 1)]
+        replicas[0].submit(b"a")
+        for each in replicas:
+            each.read()
+        stack.close()
+        for machine, count in zip(machines, counts):
+            machine.count, machine.digests, machine.saves = count, 0, 0
+        yield group, start, *machines
+
+
+def waits_for_confirmation(handle):
+    """Return the reason why the handle is not ready."""
+    with raises(paxos.Refused, QUARANTINE):
+        handle.read()
+    assert not handle.info().ready
+    return handle.info().reason
+
+
+@case
+def a_storage_that_differs_is_not_saved():
+    with stopped_counters(1, 7) as (_, start, _, damaged):
+        start(1).read()
+        with raises(paxos.Refused, "storage differs"):
+            start(2, **VERIFY).snapshot()
+        equal(damaged.saves, 0)
+
+
+@case
+def an_unverified_storage_is_saved_without_a_quorum():
+    with stopped_counters(1) as (group, start, machine):
+        group.stop(2)
+        group.stop(3)
+        start(1, **VERIFY).snapshot()
+        equal(machine.saves, 1)
+
+
+@case
+def a_storage_is_doubted_only_if_it_is_verified():
+    with stopped_counters(1) as (_, start, _), raises((paxos.Error, ValueError), "verif"):
+        start(1, doubt_storage=True)
+
+
+@case
+def a_lone_storage_is_served_unless_it_is_in_doubt():
+    with stopped_counters(1) as (_, start, machine):
+        with start(1, **VERIFY) as one:
+            one.read()
+        one = start(1, timeout=2, **DOUBT)
+        equal(waits_for_confirmation(one), QUARANTINE)
+        check.assertRaises(paxos.Refused, one.snapshot)
+        equal((machine.digests, machine.saves), (0, 0))
+
+
+@case
+def a_running_host_confirms_or_refuses_a_storage_in_doubt():
+    with stopped_counters(1, 1, 7) as (_, start, *machines):
+        (one := start(1)).read()
+        with start(2, **DOUBT) as two:
+            two.read()
+            assert two.info().ready
+        equal([machine.digests for machine in machines], [1, 1, 0])
+        with raises(paxos.Refused, "storage differs from that of node 1"):
+            start(3, **DOUBT).read()
+        one.submit(b"b")
+
+
+@case
+def a_storage_without_a_position_wins_no_tie_if_it_is_in_doubt():
+    with stopped_counters(1) as (group, start, _):
+        start(1).read()
+        (machine := Counter()).count = 7
+        with replica(group, 2, machine, **DOUBT) as two, raises(paxos.Refused, "storage differs"):
+            two.read()
+
+
+@case
+def storages_in_doubt_confirm_each_other():
+    with stopped_counters(1, 1) as (_, start, *_):
+        for each in start(1, **DOUBT), start(2, **DOUBT):
+            each.read()
+            assert each.info().ready
+
+
+@case
+def storages_in_doubt_that_differ_keep_waiting():
+    with stopped_counters(1, 0x2a) as (_, start, *_):
+        one, two = start(1, timeout=2, **DOUBT), start(2, timeout=2, **DOUBT)
+        check.assertRegex(waits_for_confirmation(two), r"it \(slot \d+, digest 0{14}2a\)$")
+        check.assertRegex(waits_for_confirmation(one), r"it \(slot \d+, digest 0{15}1\)$")
+
+
+@case
+def a_host_without_a_digest_ends_no_doubt():
+    with stopped_counters(1) as (group, start, machine), replica(group, 2) as two:
+        two.read()
+        waits_for_confirmation(start(1, timeout=2, **DOUBT))
+        # The request has outlasted the first comparison, but not the second.
+        equal(machine.digests, 2)
 
 
 @case
