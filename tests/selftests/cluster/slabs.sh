@@ -16,6 +16,8 @@ unload_everything() {
 	comes_true 30 try_unloading
 }
 
+threads() { cat /proc/[0-9]*/comm; }
+
 # The kernel has no name for the addresses of an unloaded module, nor for the discarded code that
 # initialized any other.  Only the innermost frames count, because the kernel also allocates for
 # itself on behalf of a module.
@@ -41,6 +43,7 @@ slabs_are_intact() {
 }
 
 ok "the modules unload" unload_everything
+ok "no workqueue has left its rescuer thread" comes_true 10 lacks '^(kworker/R-)?paxos(_|$)' threads
 # Recording the stack of each allocation makes a guest 70% slower, so only some guests do it.
 if [ -d /sys/kernel/debug/slab/kmalloc-64 ]; then
 	ok "they have freed all their memory" comes_true 30 nothing_leaked

@@ -147,6 +147,7 @@ bad_commands() {
 	key_add group=a key=#32 insecure => EINVAL specify exactly one key: ...
 	key_add group=a insecure => ENOSPC two keys are loaded, ???????? and ????????; ...
 	key_use group=a => EINVAL missing key id
+	group_del group=nope => ENOENT no group nope here: see paxosctl status
 	dump stats reset => EINVAL a dump cannot reset statistics; name a group
 	EOF
 }
@@ -213,7 +214,22 @@ largest_batch() {
 	send propose group=d $(batch 256)
 	message => group=d $(results_of 256 "$chosen_result")
 	message => ok
-	group_del group=d
+	EOF
+}
+
+old_snapshot() {
+	ask <<-EOF
+	trim group=d slot=9 => $succeeded
+	until snapshot_installed group=d slot=8 => group=d result{ cookie=0 error=116 slot=9 \
+		message=trimmed at every peer: install a snapshot of slot 9 or later } ok
+	EOF
+}
+
+silent_deletion() {
+	ask <<-EOF
+	post group_del group=d
+	message => group=d
+	nothing
 	EOF
 }
 
@@ -239,6 +255,7 @@ verdicts() {
 }
 
 # A large reply fits only into an empty socket, and then nothing else does.
+# Without NLM_F_ACK, a message has at most 64 results.
 # The last socket has no space for a reply whose acknowledgment is built; slabs.sh finds a leak.
 full_socket() {
 	ask <<-EOF
@@ -249,6 +266,7 @@ full_socket() {
 	again
 	post propose group=a $(batch 1)
 	post propose group=a $(batch 2)
+	post propose group=a $(batch 65)
 	socket 0
 	until status group=a => ... pending=0 ...
 	barrier group=a
@@ -262,6 +280,8 @@ full_socket() {
 	kept => ok
 	kept => group=a $(results_of 1 "$chosen_result")
 	kept => group=a $(results_of 2 "$chosen_result")
+	kept => group=a $(results_of 64 "$chosen_result")
+	kept => group=a result{ cookie=65 $chosen_result }
 	post results
 	nothing
 	socket 2 small
@@ -393,6 +413,8 @@ ok "replies: malformed commands are refused, and the text says why" bad_commands
 ok "replies: a peer's status and reports, and the entries of the log" two_voters
 ok "replies: a queued command is acknowledged after its only reply" queued_commands
 ok "replies: that reply holds all results of the largest batch" largest_batch
+ok "replies: the refusal of an old snapshot names the trim point" old_snapshot
+ok "replies: a deletion without NLM_F_ACK has only its reply" silent_deletion
 ok "replies: a failed condition, a retry with another value, and the stream checksum" verdicts
 ok "replies: a full socket loses no acknowledgment, and none overtakes its results" full_socket
 ok "replies: events and stray datagrams of a node that joins and is removed" third_node
