@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # A group with the smallest journals widens its window on a long path, and then survives a restart,
-# a membership change and full journals.  Needs virtual time.
+# a membership change and full journals.  Callers that find the window full take turns.
+# Needs virtual time.
 . ./hosts.sh
 
 # wide_stream NODE COUNT: bring the stream to that many lines.
@@ -17,6 +18,16 @@ widens() {
 	took=$(((${EPOCHREALTIME/./} - began) / 1000))
 	echo "$took ms, window $(field 1 window)"
 	((took < 1800 && $(field 1 window) > 1024))
+}
+
+# Neither proposal adds a value to the log.
+only_success_names_window() {
+	at 1 ./ask <<-EOF
+	propose group=kv proposal{ value=9500 client=7 sequence=9500 ordered } \
+		=> group=kv result{ cookie=0 error=0 slot=[1-9]* ballot=* window=[1-9]??* } ok
+	propose group=kv proposal{ value=x after=0 } => group=kv result{ cookie=0 error=57 slot=* \
+		message=not appended: the last value is in slot * } ok
+	EOF
 }
 
 # If each stream took the whole window, they would overflow the group's queue.
@@ -68,6 +79,7 @@ begin "a wide window"
 ok "a group with the smallest journals" eval 'format_disks 3 --size 16M && start_cluster 3 && lead 1'
 ok "a stream without delay keeps the narrow window" stays_narrow
 ok "at 80 ms, the window widens, and propose uses it" widens
+ok "the result of a chosen value names that window, and a failure does not" only_success_names_window
 if thorough; then
 	ok "the stream is whole after a restart with many slots in flight" restarts_in_flight
 	ok "a membership change waits for the wide window" change_takes_wide_window
@@ -75,4 +87,40 @@ if thorough; then
 	begin "many streams in a wide window"
 	ok "48 streams do not overflow the queue" streams_share_window
 fi
+
+# proposals VALUE ATTRIBUTES FIRST LAST: print a request for programs/ask.c, with a proposal for
+# each of these numbers.  The number replaces %d in the attributes.
+proposals() {
+	printf 'post propose group=kv'
+	# shellcheck disable=SC2046,SC2059 # one word for each number
+	printf " proposal{ value=$1 $2 timeout_ms=60000 }" $(seq "$3" "$4")
+	echo
+}
+
+# The core takes the first 768 values, and the others wait in the backlog.  Caller c is no stream.
+# Of the 34 streams, a ends early in its long turn, and 32 remain after d.
+waiting_callers() {
+	local i stream='ordered sequence=%d client'
+	for i in 0 1 2; do
+		echo "socket $i" && proposals first "$stream=1" $((256 * i + 1)) $((256 * i + 256))
+	done
+	echo socket 3 && proposals a "$stream=2" 1 20 && proposals b "$stream=3" 1 200 &&
+		echo socket 4 && proposals b "$stream=3" 201 264 &&
+		proposals c 'client=4 sequence=%d' 1 12 && proposals d "$stream=5" 1 1 &&
+		proposals e "$stream=6" 1 12 && proposals others 'ordered sequence=1 client=%d' 7 36
+}
+
+callers_take_turns() {
+	local count=$((768 + 20 + 264 + 12 + 1 + 12 + 30))
+	anew 1 && px 1 barrier kv && dmsetup suspend disk1 || return
+	{
+		waiting_callers && comes_true 10 is $count field 1 pending >&2
+		dmsetup resume disk1 && printf '%s\n' 'socket 5' 'until status group=kv => ... pending=0 ...'
+	} | at 1 ./ask &&
+		is "768 first 20 a 256 b 8 c 1 d 8 e 30 others 8 b 4 c 4 e" \
+			eval 'px 1 learn kv --raw | uniq -c | xargs'
+}
+
+begin "callers behind a full window"
+ok "a turn has 8 values, or 256 for one of more than 32 streams" callers_take_turns
 begin "end of the wide window"
