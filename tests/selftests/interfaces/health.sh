@@ -39,6 +39,12 @@ peer_returns_after_trim() {
 		comes_true 30 says snapshot-needed field 3 reason_code
 }
 
+# Without retain, the node would not skip the missing slots even if it had no claim.
+claim_is_not_blamed() {
+	px 3 claim set kv reader 0 && sleep 1 && is snapshot-needed field 3 reason_code &&
+		lacks claim reason 3 && px 3 claim del kv reader
+}
+
 snapshot_restores() { px 3 snapshot-installed kv "$(chosen 1)" && all_healthy; }
 
 rolling_restart() {
@@ -196,6 +202,20 @@ a_barrier_has_no_backlog() {
 		plug_in 3
 }
 
+# The first command has completed, so it must not count.  A socket can have 256 in flight.
+commands_are_bounded() {
+	local socket status claim='claim_set group=kv claim=reader'
+	at 3 ./ask <<<"$claim slot=0" && dmsetup suspend disk3 || return
+	{
+		for socket in 1 2 3 4; do
+			printf '%s\n' "socket $socket" "post $claim slot=1" && printf 'again\n%.0s' {2..256}
+		done
+		printf '%s\n' nothing "socket 0" "$claim slot=1 => ENOBUFS the group has 1024 commands ..."
+	} | at 3 ./ask
+	status=$?
+	heal 3 && return $status
+}
+
 nobody_may_lead() {
 	local i
 	stop_cluster 3 || return
@@ -209,6 +229,7 @@ ok "a success of the same kind ends that" a_success_ends_them
 ok "so does a new leader, but not the third in a row" two_leaders_end_them
 ok "an undecided slot counts, and delayed requests name the backlog" a_backlog_is_named
 ok "without a backlog, a request has only timed out" a_barrier_has_no_backlog
+ok "1,024 commands can wait for a hung disk, and no more" commands_are_bounded
 ok "a missing leader counts" nobody_may_lead
 
 no_quorum_is_named() {
@@ -230,13 +251,25 @@ ok "the group is still degraded" reports_degraded snapshot-needed
 ok "a working voter is not safe to stop" unsafe_to_stop 2 "2 of 3 voters can vote"
 ok "the stuck voter is safe to stop" safe_to_stop 3
 ok "learn fails on its stale log" refuses 4 "out of date" px 3 learn kv
+ok "a claim that prevents nothing is not named in its reason" claim_is_not_blamed
 ok "a snapshot restores the group" snapshot_restores
 ok "a rolling restart keeps the quorum" rolling_restart
 ok "trim warns when it passes a claim" trim_passes_claim
 ok "both ends report a one-way link" one_way_link
 
+# Node 2 becomes a tie-breaker beside the only server.  Its journal has about 9 MiB for values, and
+# the warning comes at a quarter of that.
+second_copies_pile_up() {
+	lead 1 && at 2 ./ask <<<'group_set group=kv never_lead=1' &&
+		px 1 claim set kv libpaxos 0 --force &&
+		long_lines 170 | px 1 propose kv --lines >/dev/null &&
+		comes_true 10 is journal-second-copy field 2 reason_code && is ok field 2 room &&
+		refuses 0 'the journal is filling up: it keeps slots that too few servers have' reason 2
+}
+
 begin "a group that tolerates no failure"
-ok "two nodes" eval 'format_disks 2 && start_cluster 2'
+ok "two nodes" eval 'format_disks 2 --size 16M && start_cluster 2'
 ok "safe-to-stop fails at once" refuses 4 "has 2 voters" px 1 wait kv safe-to-stop
+ok "a node that keeps second copies warns long before its journal is full" second_copies_pile_up
 ok "without a quorum, each kind of request reports that" no_quorum_is_named
 ok "stop the other node" stop_node 1

@@ -38,10 +38,14 @@ a_hung_claim_is_reported() {
 		is_known 3 disk-hung
 }
 
+# The node's netlink status has exactly these of the flags that describe a fault of its disk.
+has_flags() { at "$1" ./ask <<<"status group=kv => ... profiles=* $2 governs=* ..."; } # node flags
+
 an_overwritten_disk_is_found() {
 	dd if=/dev/zero of="$(raw_of 3)" bs=1M oflag=direct 2>/dev/null
 	px 2 -t 3 wait kv safe-to-stop
-	values 1 1 && sleep 1 && refuses 4 'overwritten superblocks' px 3 status kv --check
+	values 1 1 && sleep 1 && refuses 4 'overwritten superblocks' px 3 status kv --check &&
+		has_flags 3 overwritten=1
 }
 
 can_serve() { refuses 4 "\"can_serve\":$2" px "$1" -j status kv --check; } # node, true or false
@@ -70,6 +74,7 @@ sleep 32
 ok "a failed disk is reported" is_known 2 disk-failed
 ok "a hung disk is reported" is_known 3 disk-hung
 ok "the node fails its check" refuses 4 'test of the idle disk failed' px 2 status kv --check
+ok "neither disk counts as overwritten" eval 'has_flags 2 "" && has_flags 3 disk_idle=1'
 ok "both nodes can still serve" eval 'can_serve 2 true && can_serve 3 true'
 heal 2
 ok "a node whose batch waits for a hung test cannot" eval \
