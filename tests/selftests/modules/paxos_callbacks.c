@@ -355,6 +355,7 @@ static void step_retry(void)
 static void step_different(void)
 {
 	struct paxos_proposal proposal = { .value = "b", .length = 1, .client = 4 };
+	u64 slot = U64_MAX;
 	int i;
 
 	for (i = 1; i <= 10; i++) {
@@ -362,7 +363,7 @@ static void step_different(void)
 		CHECK(!paxos_propose_sync(group, &proposal, NULL));
 	}
 	proposal.value = "c";
-	CHECK(paxos_propose_sync(group, &proposal, NULL) == -EEXIST);
+	CHECK(paxos_propose_sync(group, &proposal, &slot) == -EEXIST && slot == U64_MAX);
 	proposal.sequence = 1 | PAXOS_ORDERED;
 	CHECK(!paxos_propose_async(group, &proposal, GFP_KERNEL, done, &probes.a));
 	CHECK(comes_true(probes.a.calls) && probes.a.err == -EEXIST);
@@ -381,6 +382,8 @@ static void step_conditional(void)
 	CHECK(comes_true(probes.a.calls && probes.b.calls) && probes.a.slot > last);
 	CHECK(!probes.a.err && probes.b.err == -EBADSLT && probes.b.slot == probes.a.slot);
 
+	proposal.after = PAXOS_AFTER_MAX;
+	CHECK(paxos_propose_sync(group, &proposal, NULL) == -EBADSLT);
 	proposal.after = PAXOS_AFTER_MAX + 1;
 	CHECK(paxos_propose_sync(group, &proposal, NULL) == -ERANGE);
 	proposal.after = last;
@@ -401,6 +404,16 @@ static int fill(enum kind kind, paxos_done_fn callback, struct probe *probe)
 	return count;
 }
 
+/* Each request is its callback's only one, but counts until the group's thread has freed it. */
+static int fill_reserve(enum kind kind)
+{
+	int count = 0;
+
+	for (; count < 10000 && !submit(kind, done, &probes.value); count++)
+		cancel(NULL);
+	return count;
+}
+
 /* One callback has as many requests as it can get. */
 static void crowd(enum kind kind)
 {
@@ -410,6 +423,9 @@ static void crowd(enum kind kind)
 	start_blocked(&jobs[0], wait_for_proposal, NULL);
 	start_blocked(&jobs[1], wait_for_barrier, NULL);
 	cancel(NULL);
+	/* The other callback and the two waiting tasks have three places in the reserve. */
+	CHECK(fill_reserve(PROPOSAL) == 256 - 3 && fill_reserve(BARRIER) == 256);
+	CHECK(submit(kind, done, &probes.value) == -ENOBUFS);
 	release(&probes.c);
 	CHECK(comes_true(probes.b.calls && jobs[0].returned && jobs[1].returned));
 	CHECK(!probes.b.err && !jobs[0].result && !jobs[1].result);
