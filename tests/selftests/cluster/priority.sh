@@ -142,6 +142,16 @@ slow_callbacks_are_lowered() { # parameter of the module...
 	((raised >= 4 && raised <= 12))
 }
 
+# These callbacks fit the budget.  Each run's priority depends on the length of the previous run.
+only_long_runs_yield_to_engines() {
+	local long short
+	sleep 0.1 && long=$(latency_module 1 highest learner=1 count=20 burn_us=100) &&
+		short=$(latency_module 1 highest learner=1 count=20) || return
+	echo "# of 21 callbacks, $long long and $short short ones ran above the engines" |
+		tee -a /tmp/latencies
+	((long <= 5 && short >= 15))
+}
+
 # The frozen file system holds the worker that writes the file.
 writer_nice() { # node
 	fsfreeze --freeze /mnt || return
@@ -189,6 +199,7 @@ ok "the file is written at high priority" is -20 writer_nice 1
 ok "that voter stops, with its journal nearly full" stop_node 1
 ok "a voter with an empty log" start_on_file
 check_latency "a learner" latency_module 1 worst_us count=200 pause_us=300 burn_us=50 learner=1
+ok "a learner runs below the engines only after a long run" only_long_runs_yield_to_engines
 ok "a slow learner runs mostly at ordinary priority" slow_callbacks_are_lowered learner=1
 ok "the voter stops" stop_node 1
 ok "a container's voter on a file" start_in_container

@@ -5,7 +5,7 @@
  *	insmod paxos_latency.ko [learner=1] [count=N] [pause_us=N] [burn_us=N]
  *
  * The values are submitted one at a time, in the context of insmod.  The results are in the
- * parameters worst_us and raised.
+ * parameters worst_us, raised and highest.
  */
 #include <linux/completion.h>
 #include <linux/delay.h>
@@ -37,6 +37,10 @@ static uint raised;
 module_param(raised, uint, 0444);
 MODULE_PARM_DESC(raised, "result: callbacks that ran at a negative nice value");
 
+static uint highest;
+module_param(highest, uint, 0444);
+MODULE_PARM_DESC(highest, "result: callbacks that ran at nice -20, above the engines");
+
 static DECLARE_COMPLETION(called);
 static u64 awaited;
 
@@ -48,6 +52,7 @@ static int receive(const void *value, size_t length)
 	if (length != sizeof(expected) || memcmp(value, &expected, length))
 		return 0;
 	raised += task_nice(current) < 0;
+	highest += task_nice(current) == MIN_NICE;
 	udelay(burn_us);
 	complete(&called);
 	return 0;
