@@ -64,6 +64,18 @@ retries_refused_offload() {
 begin "segmentation offload"
 ok "after a refusal, a node segments again only a second later" retries_refused_offload
 
+# Such a value takes about 29 datagrams of the size that fits every path, or 25 that fill this link.
+fills_the_link() {
+	local before sent
+	before=$(count_of 2 sent) &&
+		lines_of "$(printf %032000d 0)" 5 | px 2 propose kv --lines >/dev/null || return
+	sent=$(($(count_of 2 sent) - before))
+	echo "$sent datagrams"
+	((sent <= 5 * 27))
+}
+
+ok "probes find the MTU of the link" comes_true 5 fills_the_link
+
 # Host 2 reaches host 1 through host 4 or 5.  The route stays valid when one of them dies.
 survives_a_dead_gateway() {
 	local host gateway
