@@ -34,6 +34,30 @@ retry_gets_first_outcome() {
 		refuses 3 "has not reached slot 99999" append 1 second 99999 --client 9 --seq 2
 }
 
+proposal_gets() { # attributes error
+	at 1 /selftests/ask <<<"propose group=kv proposal{ $1 } => ... error=$2 ..."
+}
+
+is_stalled() { (($(stalled_ms 1) > 0)); }
+is_not_stalled() { is 0 stalled_ms 1; }
+
+# The first proposal times out on the slow link, and still counts as a stall after it is chosen.
+ends_a_stall() { # attributes error
+	proposal_gets 'value=x timeout_ms=10' 110 && sleep 0.4 && is_stalled &&
+		proposal_gets "$@" && sleep 0.4 && is_not_stalled
+}
+
+verdicts_end_stalls() {
+	local status
+	at 1 /selftests/ordered client 8 {1..10} && lead 1 && netem 1 delay 30ms || return
+	ends_a_stall 'value=8.1 client=8 sequence=1 ordered' 114 &&
+		ends_a_stall 'value=other client=8 sequence=10 ordered' 17 &&
+		ends_a_stall 'value=x after=0' 57 &&
+		ends_a_stall 'value=x after=99999 client=7 sequence=1' 116
+	status=$?
+	netem 1 off && return $status
+}
+
 # /tmp/archive is the counter's snapshot.  It has each value that was trimmed, after its slot.
 archive() { # node
 	local from through
@@ -127,6 +151,7 @@ ok "one of three rivals decides, and the others get its slot" decided_once
 ok "no-ops, a membership change, a trim and a restart do not move the last value" \
 	other_slots_do_not_count
 ok "a retry gets the first outcome, or an unknown one" retry_gets_first_outcome
+ok "a refused retry or a failed condition shows that the group works" verdicts_end_stalls
 begin "a counter on conditional appends"
 ok "a group for the counter" anew 3
 ok "it is linearizable through a partition, a stopped leader and trims" counter_survives_faults
