@@ -37,6 +37,15 @@ no_value_fits() {
 	for i in 1 2 3; do
 		refuses 4 "trim" px $i -t 20 propose kv "one more" || return
 	done
+	module_names_trim 1 || module_names_trim 2
+}
+
+# paxosctl replaces this text with its own.
+module_names_trim() { # node
+	at "$1" /selftests/ask <<-EOF
+	propose group=kv proposal{ value=x } \
+		=> ... message=the journal is full until the log is trimmed } ok
+	EOF
 }
 
 # Who listens hears of it in time.  Its own journal may be the one that still has room.

@@ -18,11 +18,23 @@ has_stored_values() { # further value...
 		px 1 learn kv --raw | cmp - <(cat /tmp/stored && printf '%s\n' "$@")
 }
 
+# Before finalizing, the module names the log format that a proposal lacks.
+refuses_newer() { # format, attributes of the proposal, subject of the message
+	local format
+	format=$(field 1 log_format) || return
+	((format >= $1)) || at 1 /selftests/ask <<-EOF
+	propose group=kv proposal{ value=newer $2 } => ... error=95 ... \
+		message=$3 needs log format $1: run paxosctl upgrade finalize } ok
+	EOF
+}
+
 opens() { # release
 	stop_node 1 2>/dev/null
 	tar -xJOf "/samples/$1/raw.tar.xz" ./journal | diskpack unpack >/tmp/stored.img &&
 		paxosctl inspect /tmp/stored.img &&
 		start_stored && is 3 field 1 incarnation && px 1 propose kv before &&
+		refuses_newer 5 'client=8 sequence=1 ordered' order &&
+		refuses_newer 6 after=0 'a condition' &&
 		has_stored_values before && px 1 member remove kv 2 &&
 		px 1 --idempotent upgrade finalize kv && px 1 propose kv after && stop_node 1 &&
 		start_stored && is "$(field 1 log_format_max)" field 1 log_format &&
