@@ -49,6 +49,22 @@ detach_after_withdrawal() { # leader, delay of the messages from node 1
 	netem 1 off && return $status
 }
 
+# A detach waits for up to two seconds, but only for releases.
+detaches_at_once() { # result
+	local began
+	began=$(now_ms) && is "$1" at 1 lockcalls detach && holds "$(now_ms) - $began < 1000"
+}
+
+# The request is in use, and cannot be chosen before the delay is over.
+detach_waits_only_for_releases() {
+	local status
+	detaches_at_once ok && is ok at 1 lockcalls attach && is_current 1 &&
+		netem 1 delay 1400ms || return
+	launch 1 a && sleep 0.2 && detaches_at_once EBUSY
+	status=$?
+	netem 1 off && return $status
+}
+
 # The barrier of the last attach is still in flight when the group is deleted.
 detach_without_quorum() {
 	cut_off 1 && on_nodes 1 lockload detach 3 && restart_without_quorum && plug_in 1 && still_works
@@ -68,5 +84,9 @@ quick_scenario "detaching releases a request that was still in flight" \
 	detach_after_withdrawal 1 300ms
 quick_scenario "also if its proposal is chosen late" \
 	detach_after_withdrawal 2 1400ms
+# This needs virtual time, and the guests with two CPUs run in real time.
+[ -e /sys/devices/system/cpu/cpu1 ] ||
+	quick_scenario "a detach does not wait if the node is idle or a request is in use" \
+		detach_waits_only_for_releases
 scenario "detaching and deleting while a barrier has no quorum" detach_without_quorum
 end_locks
