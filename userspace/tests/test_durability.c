@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <linux/loop.h>
+#include <malloc.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -297,6 +298,24 @@ static void test_mounts(void)
 	mounted_device = 0;
 }
 
+/* The allocator counts its cached blocks as used, so only growth over many calls is a leak. */
+static void test_memory(void)
+{
+	const size_t rounds = 64;
+	size_t before = 0;
+	bool right = true;
+
+	mounted = "ext4 none rw";
+	mounted_device = number_of("loop");
+	for (size_t i = 0; i < 2 * rounds; i++) {
+		if (i == rounds)
+			before = mallinfo2().uordblks;
+		right &= is_judged("journal", NULL) && is_judged("loop", NULL);
+	}
+	tap_ok(right && mallinfo2().uordblks < before + rounds * 16, "a check keeps no memory");
+	mounted_device = 0;
+}
+
 static void test_paths(void)
 {
 	mounted = "tmpfs none rw";
@@ -402,6 +421,7 @@ int main(void)
 		close(creat(devices[i].name, 0600));
 	dup2(open("journal", O_RDONLY), STDIN_FILENO);
 	test_mounts();
+	test_memory();
 	test_paths();
 	test_devices();
 	test_copy_on_write();
