@@ -76,6 +76,7 @@ static void test_logs(void)
 
 	setenv("PAXOS_STATE_DIR", "/state", 1);
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		bool right;
 		int code;
 
 		status = (struct ipc_status) { .group = "kv", .first = 1, .locks = cases[i].locks };
@@ -84,8 +85,8 @@ static void test_logs(void)
 		capture();
 		code = filler_check_log(NULL, &status);
 		release();
-		tap_ok(code == cases[i].code &&
-		       (code ? !!strstr(printed, "may be in use") : !*printed), cases[i].name);
+		right = code ? !!strstr(printed, "may be in use") : !*printed;
+		tap_ok(code == cases[i].code && right, cases[i].name);
 	}
 }
 

@@ -38,7 +38,7 @@ static int fake_open(const char *path)
 	return errno ? -1 : memfd_create("device", 0);
 }
 
-static int fake_ioctl(unsigned long request, void *value)
+static int fake_ioctl(unsigned long request, void *value, ...)
 {
 	struct loop_info64 *info = value;
 
@@ -52,9 +52,9 @@ static int fake_ioctl(unsigned long request, void *value)
 
 static int fake_glob(glob_t *list)
 {
-	static char *paths[] = { "/sys/block/loop7/loop/backing_file", NULL };
+	static char *path = "/sys/block/loop7/loop/backing_file";
 
-	*list = (glob_t) { .gl_pathc = 1, .gl_pathv = paths };
+	*list = (glob_t) { .gl_pathc = 1, .gl_pathv = &path };
 	return 0;
 }
 
@@ -77,7 +77,7 @@ static int fake_fadvise(int advice)
 #define fstatfs(fd, system) ((system)->f_type = driver.file_system, 0)
 #define glob(pattern, flags, handler, list) fake_glob(list)
 #define globfree(list) ((void)(list))
-#define ioctl(fd, request, ...) fake_ioctl(request, (void *[1]) { __VA_ARGS__ }[0])
+#define ioctl(fd, request, ...) fake_ioctl(request, ##__VA_ARGS__, NULL)
 #define open(path, flags) ((void)(flags), fake_open(path))
 #define posix_fadvise(fd, start, length, advice) fake_fadvise(advice)
 #include "../paxosctl/disk/loop.c"
