@@ -8,7 +8,9 @@ lock_files+=" locks-holders locks-calls locks-expiry locks-address locks-fastest
 lock_files+=" locks-journal"
 
 part check quick 44 - "Hand-overs, fencing, permissions, ioctls and checkpoints." \
-	in_guest stock full 900 locks-quick --virtual-time
+	in_guest stock full 900 locks-quick --virtual-time --append long_waits=no
+part ci waits 30 - "A minimum hold outlasts its keeper, and a move waits for a slow daemon." \
+	in_guest stock full 900 locks-quick --virtual-time --append long_waits=only
 part release scenarios 64 - "Escapes, overdue holders, removals, namespaces, wake-ups and leaks." \
 	in_guest stock full 900 "locks-ci slabs" --virtual-time \
 	--append "slub_debug=FZPU,kmalloc-cg-*,kmalloc-64,skbuff_head_cache"

@@ -528,7 +528,7 @@ scenario "a unit's stop also ends a process that has left the unit" stop_leaves_
 scenario "a process that has left the cgroup is stopped too" escaped_process_is_stopped
 scenario "leftover processes are reported, or ended by --kill-rest" leftovers
 scenario "--min-hold outlasts a SIGTERM to the keeper" minimum_survives_sigterm
-quick_scenario "also a SIGKILL, and a restart of the node" minimum_survives restart_node 1
+waiting_scenario "also a SIGKILL, and a restart of the node" minimum_survives restart_node 1
 scenario "also a restart of all nodes" minimum_survives all_nodes_restart
 scenario "a hold of hours outlasts its keeper, and a restart of the node ends it" long_minimum_is_ended
 quick_scenario "a move ends --min-hold" move_ends_the_minimum
@@ -538,10 +538,10 @@ scenario "a waiter with a stopped keeper does not keep the lock" keeper_stopped_
 scenario "a worker that outlives the keeper and the guard is killed" only_a_worker_survives
 scenario "a holder on a hung disk loses its address, and is overdue" hung_data_disk
 needs freezer scenario "a keeper in state D does not keep the address" keeper_in_state_d
-quick_scenario "a move waits for a daemon that needs 85 s to stop" \
+waiting_scenario "a move waits for a daemon that needs 85 s to stop" \
 	planned_stop 85 '--movable --kill-rest' px 3 move kv x 2
 scenario "so does standby" planned_stop 85 --movable standby 1 on
-quick_scenario "--grace does not shorten that time" planned_stop 8 '--movable --grace 1' standby 1 on
+waiting_scenario "--grace does not shorten that time" planned_stop 8 '--movable --grace 1' standby 1 on
 scenario "--stop-timeout applies to a move" planned_stop 110 '--stop-timeout 120' px 3 -t 130 move kv x 2
 scenario "and to standby" planned_stop 110 '--stop-timeout 120' standby 1 on -t 130
 scenario "but not to a partition" failure_does_not_wait cut_off 1

@@ -238,7 +238,10 @@ is_selected() { [ "${only:-$1}" = "$1" ]; } # kind of scenario
 
 scenario_of() { ! is_selected "$1" || ok "$2" run_scenario "${@:3}"; } # kind name command...
 
-quick_scenario() { scenario_of quick_scenario "$@"; }
+# The kernel parameter long_waits, "no" or "only", divides locks-quick.sh between two parts.
+quick_scenario() { [ "${long_waits-}" = only ] || scenario_of quick_scenario "$@"; }
+
+waiting_scenario() { [ "${long_waits-}" = no ] || scenario_of quick_scenario "$@"; }
 
 ci_scenario() { scenario_of ci_scenario "$@"; }
 

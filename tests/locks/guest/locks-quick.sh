@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# The lock scenarios that make check has time for.
+# The lock scenarios that make check and CI have time for.
 
 . ./locks/locks-lib.sh
 
