@@ -265,12 +265,11 @@ link_fails() {
 }
 
 # The load is twice what the node may have in flight, so a further value waits in its queue.
-# The followers first catch up.  Their missed slots, sent with the window of the fast link, would
-# otherwise keep the heartbeats in netem's queue for longer than an election timeout.
+# The group is new, so that no follower lags.  Its missed slots, sent with the window of the fast
+# link, would keep the heartbeats in netem's queue for longer than an election timeout.
 busy_node() {
 	local status=0 text="this node is busy: the value was never sent"
-	is_well 1 && lead 1 && px 2 barrier kv && px 3 barrier kv && wide_input busy 1 &&
-		netem 3 delay 5ms rate 2mbit || return
+	fresh && wide_input busy 1 && netem 3 delay 5ms rate 2mbit || return
 	spawn 1 -t 30 bench kv --force --size 32000 --clients 64 --seconds 30 >/dev/null 2>&1
 	sleep 1
 	refuses 4 "$text" px 1 -t 0.01 propose kv --file /tmp/input &&
