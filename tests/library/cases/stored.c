@@ -122,6 +122,8 @@ CASE(stored_checkpoint_keeps_an_unfinished_value)
 {
 	struct request *request;
 
+	/* A node that syncs late also trims late, and then falls behind its peers' logs. */
+	group.sync_odds = 1000;
 	start_stored();
 	for (int i = 0; i < 10; i++) {
 		request = host_submit(b, 3 * CAPACITY / 2);
@@ -394,7 +396,7 @@ CASE(stored_import_resumes_among_the_values_of_a_tail)
 	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
 	await(node_can_commit(node_of(a)));
-	group_append("the import is not the first slot", 32, 0, 0);
+	group_append(NULL, 0, 0, 0);	/* the import is not the first slot */
 	snprintf(path, sizeof(path), "%s/snapshot", b->process.disk.path);
 	fd = open(path, O_RDONLY);
 	for (uint64_t i = 0; i < values; i++) {

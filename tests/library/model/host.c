@@ -395,6 +395,10 @@ struct paxos_info host_info(struct host *host)
 	    is_impaired(node) && !process->injected)
 		fail("host %u is ready, but its node is not", host->index);
 	storage_settle(host, info.applied);
+	/* A salvage has discarded slots without a value, and the handle is about to fail. */
+	if (!info.ready && group.lineage.ancestors && info.applied > node->common &&
+	    host->state.count == history_count(node->common))
+		return info;
 	/* Before an import is restored, the state is still empty. */
 	if (host->state.count != larger(history_count(info.applied), host->storage.ahead) &&
 	    (host->state.count || !world.base.count) && (info.applied || !host->keeps_state))
