@@ -116,11 +116,27 @@ void paxos_link_poll(struct paxos_group *group)
 		paxos_link_wake(link);
 }
 
+/*
+ * Until some host has a machine's claim, this may be a raw log that was started with the wrong
+ * setting.  A peer's trim point is then not a checkpoint, and only an empty node may skip to it.
+ */
+static bool may_follow_peers(const struct paxos_group *group, const struct paxos_trimming_input *in)
+{
+	return group->kernel != PAXOS_KERNEL_MACHINE || in->saved.own ||
+	       group->reports.applications || in->commit <= in->trim;
+}
+
 /* Add to @in how far the log's checkpoints let this node trim and skip. */
 void paxos_link_trim_points(struct paxos_group *group, struct paxos_trimming_input *in)
 {
 	struct paxos_machine_link *link = &group->link;
+	bool works = READ_ONCE(link->works);
+	u64 trim = READ_ONCE(link->trim);
 
-	sm_trim_points(in, &link->awaited, &link->view, READ_ONCE(link->works),
-		       READ_ONCE(link->trim));
+	if (may_follow_peers(group, in)) {
+		sm_trim_points(in, &link->awaited, &link->view, works, trim);
+	} else {
+		in->machine_trim = works ? trim : 0;
+		in->machine_skip = 0;
+	}
 }

@@ -120,8 +120,17 @@ lacks_setting() {
 	is_refused 95 "kernel = machine" && px 1 propose kv foreign
 }
 
+has_raw_values() { is $'foreign\nkept\nlast' px "$1" learn kv --sync --raw; } # host
+
+# Host 2 has trimmed the raw log.  Host 1 must not skip to that point, nor host 3 trim to it.
 foreign_log() {
-	stop_cluster 3 && start_node 1 3 && start_node 2 3 && is_refused 124 "another application" 5
+	local slot
+	px 1 leader transfer kv 2 && stop_node 1 && slot=$(px 2 -b propose kv kept) &&
+		px 2 propose kv last && px 2 trim kv "$slot" && stop_node 2 && stop_node 3 &&
+		start_node 1 3 && start_node 2 3 && comes_true 10 says snapshot-needed field 1 state &&
+		comes_true 10 table_has 2 error=-61 && start_node 3 3 && is_well 1 &&
+		is_refused 124 "another application" 5 && ! comes_true 3 is_trimmed 3 1 &&
+		has_raw_values 1 && has_raw_values 3
 }
 
 ok "updates wait for the group in a bounded queue" queues_without_group
@@ -146,6 +155,6 @@ ok "a trim discards nothing without a new checkpoint" trim_needs_checkpoint
 ok "a table is not mixed with another log" another_log
 ok "a state that is too large is refused before it has grown" too_large
 ok "a group without the setting is refused" lacks_setting
-ok "another application's log is refused" foreign_log
+ok "another application's log is refused, and keeps its values" foreign_log
 end_tables
 ok "the kernel reported no bug" no_warning
