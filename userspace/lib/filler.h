@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-only */
-/* Recognizes the values of paxosctl bench: a number, a space and dots, cut to the value's size. */
+/* Recognizes the values of paxosctl bench: a number, a space and dots. */
 #ifndef PAXOS_LIB_FILLER_H
 #define PAXOS_LIB_FILLER_H
 
@@ -7,25 +7,25 @@
 
 #define FILLER_DIGITS 20
 
-enum filler_match {
-	FILLER_NO,
-	FILLER_MAYBE,	/* the value is only a number */
-	FILLER_YES,
-};
+/* A short value has fewer digits and keeps its space, because a bare number may be real data. */
+static inline size_t filler_digits(size_t size)
+{
+	return size > FILLER_DIGITS ? FILLER_DIGITS : size - 1;
+}
 
-static inline enum filler_match filler_match(const char *value, size_t size)
+static inline bool is_filler(const char *value, size_t size)
 {
 	size_t at = 0;
 
-	while (at < size && at < FILLER_DIGITS && value[at] >= '0' && value[at] <= '9')
+	if (!size)
+		return false;
+	while (at < filler_digits(size) && value[at] >= '0' && value[at] <= '9')
 		at++;
-	if (at == size)
-		return FILLER_MAYBE;
-	if (!at || value[at++] != ' ')
-		return FILLER_NO;
+	if ((!at && size > 1) || value[at++] != ' ')
+		return false;
 	while (at < size && value[at] == '.')
 		at++;
-	return at == size ? FILLER_YES : FILLER_NO;
+	return at == size;
 }
 
 #endif

@@ -308,7 +308,7 @@ static void test_closed_loop(void)
 	code = run("-j kv --clients 7 --seconds 0.3 --size 100");
 	holds(!code && kernel.most == 7 && kernel.length == 100 && kernel.differ, code,
 	      "closed loop: as many in flight as there are clients");
-	holds(filler_match(kernel.last, kernel.length) == FILLER_YES, code,
+	holds(is_filler(kernel.last, kernel.length), code,
 	      "its values can be recognized as filler");
 	holds(number("sent") == kernel.seen && number("chosen") == kernel.seen &&
 	      number("count") == kernel.seen && number("min") >= 20000 &&

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../lib/filler.h"
 #include "bench/filler.h"
 #include "captured.h"
 #include "cli/output.h"
@@ -51,7 +52,34 @@ static void test_values(void)
 {
 	tap_ok(counts_to(24, 0, "00000000000000000000 ..."), "a number, a space and dots");
 	tap_ok(counts_to(24, 109, "00000000000000000109 ..."), "the number counts in decimal");
-	tap_ok(counts_to(2, 99, "99") && counts_to(2, 100, "00"), "a short value wraps around");
+	tap_ok(counts_to(3, 99, "99 ") && counts_to(3, 100, "00 "), "a short value wraps around");
+	tap_ok(counts_to(1, 1, " "), "the shortest value is only the space");
+}
+
+static void test_recognition(void)
+{
+	static const struct {
+		const char *name, *value;
+		size_t size;
+		bool filler;
+	} cases[] = {
+		{ "a number, a space and dots are filler", "0189 ...", 8, true },
+		{ "the dots may be cut off", "00000000000000000009 ", 21, true },
+		{ "dots after the value's end are not read", "1 ...", 3, true },
+		{ "a space alone is filler", " ", 1, true },
+		{ "a number alone is not", "09", 2, false },
+		{ "a space after the value's end is not read", "12 ", 2, false },
+		{ "an empty value is not filler", " ", 0, false },
+		{ "nor is a number of 21 digits", "000000000000000000001 ", 22, false },
+		{ "nor is a word", "abc", 3, false },
+		{ "nor are the characters before the digits", "// ", 3, false },
+		{ "nor are dots without a number", " ...", 4, false },
+		{ "nor are dots without the space", "1...", 4, false },
+		{ "nor is a number with other text", "1 ..a", 5, false },
+	};
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		tap_ok(is_filler(cases[i].value, cases[i].size) == cases[i].filler, cases[i].name);
 }
 
 static void test_logs(void)
@@ -93,6 +121,7 @@ static void test_logs(void)
 int main(void)
 {
 	test_values();
+	test_recognition();
 	test_logs();
 	return tap_done();
 }

@@ -229,7 +229,7 @@ after() { # scene [plain]
 			on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
-	trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
+	create-a-group | trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
 	repeat-a-producer)
 		on 2 "paxosctl learn kv --sync --raw | tail -n 30 | cmp - <(seq 30)" &&
 			reusable=true ;;

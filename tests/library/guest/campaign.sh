@@ -100,7 +100,8 @@ run_faults() { # kills
 
 survives_faults() { # kills
 	local event
-	new_group 3 && serve 1 2 3 && fill 1 "$large_keys" && save_and_trim 1 2 3 &&
+	new_group 3 && px 1 bench kv --clients 1 --size 8 --seconds 0.1 >/dev/null &&
+		serve 1 2 3 && fill 1 "$large_keys" && save_and_trim 1 2 3 &&
 		under_load "1 2 3" run_faults "$1" || return
 	for event in "${events[@]}"; do
 		note "$event: $(counted "$event")"
@@ -136,12 +137,27 @@ is_linearizable() { # least
 	linearizable "$1" >>/tmp/notes
 }
 
+# The new member's no-ops precede the value.
+raw_log_is_refused() {
+	local host
+	new_group 3 && add_host 4 4 1 2 3 && px 1 propose kv blue --after 0 &&
+		px 1 bench kv --force --clients 1 --size 8 --seconds 0.1 >/dev/null || return
+	for host in 1 4; do
+		launch $host && soon grep "belongs to another application" "$(output $host)" &&
+			lacks libpaxos px $host claim list kv || return
+	done
+	soon px 1 status kv --check && is blue eval 'px 2 learn kv --raw | head -n 1'
+}
+
 kills=1 operations=500 large_keys=8 events=(kill restart partition transfer trim)
 if thorough; then
 	# With 6 MB of state, the library appends to the tail instead of saving at every trim.
 	large_keys=120 events+=(tail)
 fi
 [ "$size" != long ] || kills=100 operations=10000
+
+begin_group "a mistyped name"
+check "a raw log with one value is refused, whatever surrounds it" raw_log_is_refused
 
 begin_group "faults under load, seed ${seed:-1}"
 check "all hosts have the same state after kills, restarts and partitions" survives_faults $kills

@@ -68,6 +68,20 @@ cut_off_reads() {
 	grep -q '^TRYAGAIN' /tmp/cut && ! grep -qx 1 /tmp/cut && comes_true 60 says 2 rc 2 get old
 }
 
+# The no-ops of a membership change precede the only value.
+raw_log_is_refused() {
+	fresh_group && px 1 member remove kv 3 --force && px 1 propose kv blue --after 0 && launch 2 &&
+		redis_logged 2 "its log has other values" && comes_true 10 is_gone "$(pid_of 2)" &&
+		lacks redis px 2 claim list kv && comes_true 10 px 2 status kv --check &&
+		is blue px 2 learn kv --raw
+}
+
+takes_over_on_request() { px 1 claim set kv redis 0 && serve 2 && is OK rc 2 set a 1; }
+
+begin_redis "a mistyped name"
+ok "a server refuses a raw log with one value" raw_log_is_refused
+ok "it accepts that log once a host has the claim" takes_over_on_request
+
 begin_redis "three servers"
 ok "start the nodes" fresh_group
 ok "three servers start, without rights of their own" serve_all

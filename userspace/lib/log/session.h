@@ -6,6 +6,7 @@
 #ifndef PAXOS_LIB_SESSION_H
 #define PAXOS_LIB_SESSION_H
 
+#include "entry.h"
 #include "link.h"
 
 struct session;
@@ -34,6 +35,7 @@ struct session_events {
 struct session_options {
 	const char *group;
 	const char *name;	/* of the claim and the channel; must outlive the session */
+	const struct entry_format *format;	/* of the program's own entries */
 	bool channel;		/* keep the channel open, if the kernel module has channels */
 	bool channel_optional;	/* session_open() succeeds without it */
 	bool patient;		/* retry while the journal is full or the group is stopped */
@@ -59,6 +61,21 @@ void session_wake(struct session *session);
  */
 #define SESSION_TICK_MS 100
 void session_process(struct session *session, int timeout_ms);
+
+enum owner_verdict {
+	OWNER_OURS,		/* the log is this program's, or nobody's yet */
+	OWNER_FOREIGN,
+	OWNER_READING,		/* call again at once */
+	OWNER_WAITING,		/* call again later, with a newer status */
+};
+
+/*
+ * A program without any state of this log must get OWNER_OURS before it claims or follows the log,
+ * also after a restart of the group.  Until then it must request no barrier.  *@why explains the
+ * other verdicts, and is valid until the next call.
+ */
+enum owner_verdict session_check_owner(struct session *session, const struct ipc_status *status,
+				       const char **why);
 
 /* Delivers the slots after @last, and sends proposals. */
 void session_follow(struct session *session, uint64_t last);

@@ -67,20 +67,12 @@ struct reads {
 struct recovery {
 	bool running;		/* the state is restored, and follows the log */
 	bool restarted;		/* the group was restarted since the last round */
-	bool owned;		/* a host had the claim when the handle was opened */
 	uint64_t ready_slot;	/* the end of the log when it began to follow */
 	uint64_t wanted;	/* the kernel refused to install an earlier slot */
 	uint64_t retry_us;	/* of an installation */
 	uint64_t replay_id;	/* the snapshot whose tail @replay refers to */
 	struct snap_mark replay;
 	const char *activity;
-};
-
-/* The oldest slots of a log that no replica has claimed yet, apart from those of benchmarks. */
-struct log_sample {
-	uint64_t last;		/* slot that was read */
-	unsigned int slots, foreign;
-	uint32_t padded;	/* the sizes, as bits, of the numbers that began with a zero */
 };
 
 /* Restores that have failed since the last one that succeeded. */
@@ -209,7 +201,6 @@ struct paxos {
 	struct markers markers;
 	struct verify verify;
 	struct pace pace;
-	struct log_sample sample;
 	struct reporter reporter;
 
 	uint64_t now_us;	/* when this round's tasks began */
@@ -316,11 +307,8 @@ void recovery_step(struct paxos *paxos);
 void recovery_installed(struct paxos *paxos, int error, uint64_t slot);
 /* True if the node needs a snapshot, and that concerns this handle. */
 bool recovery_needed(const struct paxos *paxos);
-
-/* owner.c */
-void owner_open(struct paxos *paxos);
-/* Fails the handle if it would be the first replica in another application's group. */
-int owner_check(struct paxos *paxos);
+/* True if the handle may use the group.  Fails the handle if another application has the group. */
+bool recovery_owns_log(struct paxos *paxos);
 
 /* trial.c */
 /* These enclose restore().  If the first returns false, restore() must not be called now. */

@@ -111,7 +111,6 @@ static void on_restarted(void *context)
 	paxos->recovery.wanted = 0;
 	paxos->recovery.restarted = true;
 	paxos->keeper.trimmed = 0;
-	paxos->sample = (struct log_sample){ 0 };
 	paxos->reporter.due_us = 0;
 	reads_restart(&paxos->reads);
 	recovery_begin(paxos);

@@ -89,6 +89,28 @@ static int check_history(struct paxos *paxos)
 	return 0;
 }
 
+bool recovery_owns_log(struct paxos *paxos)
+{
+	const char *why;
+
+	switch (session_check_owner(paxos->session, &paxos->view.status, &why)) {
+	case OWNER_OURS:
+		return true;
+	case OWNER_FOREIGN:
+		/* The report of a failure would make that group unhealthy. */
+		reporter_close(&paxos->reporter, 0, REPORTER_CLOSED);
+		machine_fail(paxos, -EMEDIUMTYPE, "%s", why);
+		break;
+	case OWNER_READING:
+		advance(paxos, why);
+		break;
+	case OWNER_WAITING:
+		paxos->recovery.activity = why;
+		break;
+	}
+	return false;
+}
+
 /* Returns false if this host lacks the awaited backup. */
 static bool adopt(struct paxos *paxos)
 {
@@ -233,7 +255,10 @@ void recovery_step(struct paxos *paxos)
 		paxos->recovery.activity = "waiting for the identity of the log";
 		return;
 	}
-	if (stored_check(paxos) || check_history(paxos) || owner_check(paxos))
+	if (stored_check(paxos) || check_history(paxos))
+		return;
+	/* Any state has just been shown to come from this log. */
+	if (!replica->applied && !machine_saved(paxos) && !recovery_owns_log(paxos))
 		return;
 	keeper_claim(paxos);
 	if (trial_needs_peer(paxos)) {

@@ -164,6 +164,8 @@ static void resume(struct paxos *paxos)
 		paxos->recovery.activity = "the node needs a snapshot";
 		return;
 	}
+	if (!has_proposed(&paxos->outbox) && !recovery_owns_log(paxos))
+		return;
 	paxos->recovery.running = true;
 	session_follow(paxos->session, replica->applied);
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The values that bench proposes, and the check that keeps them out of an application's log. */
 #include <string.h>
-#include <sys/param.h>
 
 #include "../application/application.h"
 #include "../cli/output.h"
@@ -17,13 +16,13 @@
 void filler_first(char *value, size_t size)
 {
 	memset(value, '.', size);
-	memset(value, '0', FILLER_DIGITS);
-	value[FILLER_DIGITS] = ' ';
+	memset(value, '0', filler_digits(size));
+	value[filler_digits(size)] = ' ';
 }
 
 void filler_next(char *value, size_t size)
 {
-	size_t at = MIN(size, FILLER_DIGITS);
+	size_t at = filler_digits(size);
 
 	while (at-- && ++value[at] > '9')
 		value[at] = '0';
@@ -46,7 +45,7 @@ static int on_entry(void *context, const struct ipc_entry *entry)
 
 	if (entry->type != PAXOS_ENTRY_VALUE)
 		return 0;
-	sample->foreign |= filler_match(entry->value, entry->length) != FILLER_YES;
+	sample->foreign |= !is_filler(entry->value, entry->length);
 	return FOUND;
 }
 

@@ -4,7 +4,7 @@
 
 #include "../../lib/ipc.h"
 
-/* @value has room for PAXOS_VALUE_MAX bytes, of which the first @size are proposed. */
+/* @value has @size bytes, at least one. */
 void filler_first(char *value, size_t size);
 void filler_next(char *value, size_t size);
 

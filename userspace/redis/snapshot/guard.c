@@ -5,11 +5,14 @@
  * The data is verified after each load and after each restart of the group.  Until then no entry is
  * applied, no request is served, no peer gets a snapshot, and the log is neither claimed nor
  * trimmed.  Verification may have to wait for the group, so it is retried from a timer.
+ *
+ * A server without usable data has nothing to verify, and instead checks whose log it is.
  */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../lib/log/reporter.h"
 #include "../failover/report.h"
 #include "../log/write.h"
 #include "../log/read.h"
@@ -40,6 +43,7 @@ static struct {
 	int64_t rescue_ms;	/* when to retry saving rejected data */
 	uint64_t trusted;
 	bool vouched;
+	bool reading;		/* the log, to find out whose it is */
 	uint64_t timer;
 	char reason[200];
 } guard;
@@ -160,11 +164,30 @@ static void examine(const struct log_status *status)
 		away_too_long();
 }
 
+/* Exits if the group belongs to another application. */
+static bool owns_log(const struct log_status *status)
+{
+	const char *why;
+	enum owner_verdict verdict = session_check_owner(log_session(), &status->kernel, &why);
+
+	if (verdict == OWNER_FOREIGN) {
+		redis.log(NULL, "warning", "paxos: %s", why);
+		/* The report of a failure would make that group unhealthy. */
+		report_fatal(0, REPORTER_CLOSED);
+		exit(1);
+	}
+	guard.reading = verdict == OWNER_READING;
+	if (verdict != OWNER_OURS && !guard.reading)
+		wait_because(why);
+	return verdict == OWNER_OURS;
+}
+
 void guard_check(void)
 {
 	struct log_status status;
 	const char *why = log_check();
 
+	guard.reading = false;
 	if (!guard.since_ms || !guard_reason())
 		guard.since_ms = clock_steady_ms();
 	if (!why)
@@ -174,6 +197,8 @@ void guard_check(void)
 			wait_because(why);
 		return;
 	}
+	if ((!run.slot || invalid_reason()) && !owns_log(&status))
+		return;
 	if (invalid_reason())
 		away_too_long();
 	else if (!guard.attached)
@@ -184,9 +209,12 @@ void guard_check(void)
 
 static void tick(struct redis_ctx *ctx, void *user)
 {
+	int ms;
+
 	guard.timer = 0;
 	guard_check();
-	timer_restart(&guard.timer, !guard.attached && !guard_overdue() ? QUICK_MS : SLOW_MS, tick);
+	ms = !guard.attached && !guard_overdue() ? QUICK_MS : SLOW_MS;
+	timer_restart(&guard.timer, guard.reading ? 0 : ms, tick);
 }
 
 void guard_suspend(void)

@@ -21,7 +21,7 @@ void guard_suspend(void);
 void guard_trust(uint64_t slot);
 /* The same, and without waiting for the node: a peer has it under this log's identity. */
 void guard_vouch(uint64_t slot);
-/* Verifies the data if necessary, then updates the claim.  Exits if the data is foreign. */
+/* Verifies the data if necessary, then updates the claim.  Exits if it or the log is foreign. */
 void guard_check(void);
 
 #endif

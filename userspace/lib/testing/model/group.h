@@ -46,6 +46,7 @@ struct node {
 	bool never_leads;	/* a tie-breaker */
 	bool forbids_snapshots;	/* the caller has gid, but not gid-snapshots */
 	bool remembers_claim;	/* its disk records that a silent peer has the claim of libpaxos */
+	bool unreported;	/* its peers have not received its claims */
 	unsigned int claims;
 	struct ipc_claim claim[PAXOS_CLAIMS_MAX];
 	struct ipc_claim report;	/* of libpaxos, with or without its claim */
