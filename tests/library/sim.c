@@ -299,7 +299,8 @@ static void propose_foreign(struct host *host)
 {
 	unsigned char value[64];
 
-	if (!node_can_commit(host->process.node))
+	/* Before the first claim, this value would make the log another application's. */
+	if (!node_can_commit(host->process.node) || !host->process.node->claims)
 		return;
 	for (size_t i = 0; i < sizeof(value); i++)
 		value[i] = random_u64();

@@ -33,6 +33,8 @@ class Load:
         self.tables = Tables()
         self.streams = Streams()
         self.numbers = itertools.count(1)
+        # A program refuses a group that has a raw value before any host has its claim.
+        self.awaits_claim = application in ("Redis", "libpaxos")
         self.sizes = itertools.cycle([0, 0, 2000] if with_large else [0])
         propose = self.propose_with_retry if seed % 2 else self.propose_once
         writers = {"log": (propose, self.propose_once), "Redis": (propose, self.append_once),
@@ -49,6 +51,10 @@ class Load:
 
     def propose(self, host, paxosctl, value, options):
         """Propose a value. Return None if it was acknowledged, otherwise the error."""
+        if self.awaits_claim and not (self.list.acknowledged or
+                                      re.search("redis|libpaxos", paxosctl.text("-b claim list kv"))):
+            return "no program has claimed the log yet"
+        self.awaits_claim = False
         result = paxosctl.run(f"propose kv {value} {options}")
         if result.code == EXIT_WITHDRAWN:
             self.log.withdrawn.add(value)
