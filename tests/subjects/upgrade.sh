@@ -19,9 +19,9 @@ part ci mixed 30 history "Groups that mix the previous release with this one com
 part ci samples 80 - "Stored data of every release opens whole, and can be used." \
 	with_module stock tests/system/upgrade/open-samples --all
 part release store 60 history "The newest release writes a set of samples that opens." stores_samples
-part release finalize 60 history "Finalizing under load and after trims; the released paxosctl on a wide log." \
+part release finalize 60 history "Finalizing an older log format under load and after trims; the released paxosctl on a wide log." \
 	beside_releases finalize
-part release refused 25 history "A host of 0.6.0 is refused with advice, and works after its upgrade." \
+part release refused 25 history "A host of 0.7.0 is refused with advice, with and without a key, and works after its upgrade." \
 	beside_releases refused
 part release hosts 300 history "A rolling upgrade under load, a rollback and a finalization on three guests." \
 	with_module stock tests/system/upgrade/hosts "$previous"
@@ -67,18 +67,27 @@ rename_into() { # the word that replaces "paxos", binary, copy
 	LC_ALL=C sed "s/paxos/$1/g" "$2" >"$3" && chmod +x "$3"
 }
 
-copy_releases() { # selftest file, output directory
+copy_release() { # release, kind, the word that replaces "paxos", output directory
 	local module tools
-	module=$(tests/lab/released "$previous" module) && tools=$(tests/lab/released "$previous" tools) &&
-		mkdir "$2/bin" && rename_into paxoz "$module/paxos.ko" "$2/previous.ko" &&
-		rename_into paxoz "$tools/paxosctl/paxosctl" "$2/bin/ctl-previous" || return
-	[ "$1" != finalize ] || cp "$tools/paxosctl/paxosctl" "$2/bin/ctl-released" || return
-	[ "$1" != refused ] || {
-		module=$(tests/lab/released 0.6.0 module) &&
-			rename_into paxoy "$module/paxos.ko" "$2/refused.ko" &&
-			rename_into paxoy "$tools/paxosctl/paxosctl" "$2/bin/ctl-refused" &&
+	module=$(tests/lab/released "$1" module) && tools=$(tests/lab/released "$1" tools) &&
+		rename_into "$3" "$module/paxos.ko" "$4/$2.ko" &&
+		rename_into "$3" "$tools/paxosctl/paxosctl" "$4/bin/ctl-$2"
+}
+
+copy_releases() { # selftest file, output directory
+	local tools
+	mkdir "$2/bin" && copy_release "$previous" previous paxoz "$2" || return
+	case $1 in
+	finalize)
+		# The last release with an older log format
+		copy_release 0.7.0 older paxoy "$2" && tools=$(tests/lab/released "$previous" tools) &&
+			cp "$tools/paxosctl/paxosctl" "$2/bin/ctl-released"
+		;;
+	refused)
+		copy_release 0.7.0 refused paxoy "$2" &&
 			rename_into paxoy userspace/paxosctl/paxosctl "$2/bin/ctl-new-on-refused"
-	}
+		;;
+	esac
 }
 
 beside_releases() { # selftest file

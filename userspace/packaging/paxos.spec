@@ -11,7 +11,7 @@ with Multi-Paxos. Acknowledged values survive crashes, power failures and
 network partitions, and the log stays available while a majority is up.}
 
 Name:           paxos
-Version:        0.8.0
+Version:        0.9.0
 Release:        1%{?dist}
 Summary:        Replicated log in the Linux kernel
 License:        GPL-2.0-only AND GPL-2.0-only WITH Linux-syscall-note AND LGPL-2.1-only
@@ -188,6 +188,9 @@ fi
 %{python3_sitelib}/paxos/
 
 %changelog
+* Sat Jan 09 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.9.0-1
+- Peers and modules older than 0.8.0 are refused: see older-versions.md
+
 * Fri Jan 08 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.8.0-1
 - Several defaults change: read "Upgrade from 0.7.0" in older-versions.md first
 - New groups use log format 6, which 0.7.0 cannot read

@@ -1,13 +1,18 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# Groups of the previous release are upgraded and finalized, idle and under load.  That release's
-# paxosctl, /bin/ctl-released, then works with them.  Needs virtual time.
+# Groups in an older log format are upgraded and finalized, idle and under load.  The previous
+# release's paxosctl, /bin/ctl-released, then works with them.  Needs virtual time.
 . ./cluster/mixed-lib.sh
 
 stream_lines=1500
 
-released_group() { use previous 1 2 3 && format_disks 3 && start_cluster 3 && lead 1; }
-upgrade_all() { switch 3 new && switch 2 new && switch 1 new; }
+older_group() { use older 1 2 3 && format_disks 3 && start_cluster 3 && lead 1; }
+
+# The release with the older format cannot run beside this one, so all hosts stop.
+upgrade_all() { # host that gets the previous release instead...
+	stop_cluster 3 && use new 1 2 3 && use previous "$@" && start_cluster 3 &&
+		(($(field 1 log_format) < $(field 1 log_format_max)))
+}
 
 # The check runs after the hosts have exchanged their checksums of the last slot.
 is_finalized() {
@@ -29,7 +34,7 @@ has_stream() { # log name first last
 }
 
 trims_unevenly() {
-	released_group && stream 2 resumed 100 --client 9 && values 1 50 && px 2 trim kv 110 &&
+	older_group && stream 2 resumed 100 --client 9 && values 1 50 && px 2 trim kv 110 &&
 		px 3 trim kv "$(px 3 -b barrier kv)" && upgrade_all && lead 3
 }
 
@@ -91,7 +96,7 @@ released_changes_members() {
 
 # A change of the leader puts a no-op after the last value, and host 3 trims through it.
 ends_with_a_noop() {
-	released_group && values 1 20 && px 1 -b propose kv last >/tmp/last && lead 2 &&
+	older_group && values 1 20 && px 1 -b propose kv last >/tmp/last && lead 2 &&
 		px 2 trim kv 10 && px 3 trim kv "$(px 3 -b barrier kv)" &&
 		(($(field 3 chosen) > $(</tmp/last))) && upgrade_all && lead "$1"
 }
@@ -109,8 +114,21 @@ reported_slot_wins() {
 	is $(($(field 3 first) - 1)) echo "$slot" && px 1 propose kv won --after "$slot" && is_finalized
 }
 
+# finalizes_mixed LEADER HOST: host 2 runs the previous release, which has the newest format too.
+finalizes_mixed() {
+	older_group && values 1 20 && px 1 -b propose kv last >/tmp/last && upgrade_all 2 &&
+		lead "$1" && px "$2" upgrade finalize kv &&
+		px 2 propose kv won --after "$(</tmp/last)" && is_finalized && agree
+}
+
+older_refuses_disk() {
+	stop_node 3 && use older 3 && refuses 2 version start_node 3 3 && use new 3 &&
+		start_node 3 3 && px 3 -t 60 wait kv ready && agree
+}
+
+ok "a module with an older log format loads too" insmod /older.ko
 begin "finalizing under load"
-ok "hosts of the previous release trim at different slots, and are upgraded" trims_unevenly
+ok "hosts of the older release trim at different slots, and are upgraded" trims_unevenly
 ok "a follower finalizes while each host runs two ordered streams" finalizes_under_load
 ok "each line is in the log once, and in order" has_each_line_once
 ok "streams that began in the older format are resumed" resumes_streams
@@ -128,5 +146,10 @@ ok "a condition on that value's slot wins" true_slot_wins
 begin "finalizing a log that the leader has trimmed"
 ok "the leader has trimmed past the last value" ends_with_a_noop 3
 ok "a condition on the slot that a loser is told wins" reported_slot_wins
+begin "finalizing beside the previous release"
+ok "a new host finalizes while the previous release leads" finalizes_mixed 2 1
+begin "finalizing with the previous release"
+ok "the previous release finalizes while a new host leads" finalizes_mixed 1 2
+ok "the older release then refuses a disk, which stays intact" older_refuses_disk
 begin "end of finalize"
 ok "no kernel warning" no_warning

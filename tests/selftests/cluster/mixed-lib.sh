@@ -5,7 +5,7 @@
 # /bin/ctl-KIND is the paxosctl for the module of that kind.
 . ./hosts.sh
 
-use() { # new|previous|refused|released, host...
+use() { # new|previous|older|refused|released, host...
 	local host
 	for host in "${@:2}"; do echo "ctl-$1" >"/tmp/kind$host"; done
 }

@@ -15,7 +15,7 @@ commits_under_each_leader() {
 	lose_pieces 3 off && agree
 }
 
-# Without the feature bits in its HELLOs, a peer would get no window and no reports.
+# A peer has a window only if its path works, and safe-to-stop needs its reports.
 understands_peers() { # host
 	px "$1" -j status kv | sed 's/.*"peers"://' >/tmp/status &&
 		is 0 count_of "$1" malformed && is 0 count_of "$1" broken &&
@@ -39,7 +39,10 @@ finalizes() {
 	old_format=$(field 1 log_format) && switch 1 new && switch 2 new && switch 3 new &&
 		is "$old_format" field 1 log_format && px 2 upgrade finalize kv &&
 		px 1 propose kv next --after "$(px 3 -b propose kv last)" || return
-	[ "$old_format" != "$(field 3 log_format)" ] || return 0
+	if [ "$old_format" = "$(field 3 log_format)" ]; then
+		switch 3 previous && values 3 20 && agree
+		return
+	fi
 	stop_node 3 && use previous 3 && refuses 2 version start_node 3 3 && use new 3 &&
 		start_node 3 3 && px 3 -t 60 wait kv ready && agree
 }
@@ -55,6 +58,6 @@ for option in "$default_security" --insecure; do
 	ok "the log has the previous release's format" keeps_released_format
 	ok "the hosts are upgraded, and all return" upgrades_and_returns
 done
-ok "after finalizing, the previous release refuses a disk of a newer format" finalizes
+ok "after finalizing, the previous release opens a disk only if it has that format" finalizes
 begin "end of mixed"
 ok "no kernel warning" no_warning

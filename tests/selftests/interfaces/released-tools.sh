@@ -21,7 +21,7 @@ queued_commands() {
 
 changes_members() { add_host 4 4 1 2 3 && px 1 -t 60 member remove kv 4 && stop_node 4; }
 
-# The tools of 0.7.0 wait 30 s for an acknowledgment.
+# The barrier outlasts the 30 s for which the tools wait for an immediate reply.
 reports_late_failures() {
 	stop_node 2 && stop_node 3 && is_state 1 no-quorum 'no quorum' &&
 		refuses 4 'no majority confirmed the barrier' px 1 -t 35 barrier kv &&
