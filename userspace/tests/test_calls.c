@@ -82,17 +82,11 @@ static void test_copy_rule(void)
 	static const struct {
 		const char *name;
 		uint8_t rule;
-		uint32_t version;
 		int added, reloaded;
 	} cases[] = {
-		{ "single-copy = allow is sent at a start and a reload", IPC_COPY_ALLOW,
-		  PAXOS_VERSION_CODE, 0, 0 },
-		{ "so is single-copy = refuse", IPC_COPY_REFUSE,
-		  PAXOS_VERSION_CODE_OF(0, 7, 0), 1, 1 },
-		{ "without the setting, only a reload sends the module's default", 0,
-		  PAXOS_VERSION_CODE_OF(0, 8, 0), ABSENT, 1 },
-		{ "that default is allow before version 0.8.0", 0,
-		  PAXOS_VERSION_CODE_OF(0, 7, 9), ABSENT, 0 },
+		{ "single-copy = allow is sent at a start and a reload", IPC_COPY_ALLOW, 0, 0 },
+		{ "so is single-copy = refuse", IPC_COPY_REFUSE, 1, 1 },
+		{ "without the setting, only a reload sends the module's default", 0, ABSENT, 1 },
 	};
 	static struct ipc_status status;
 
@@ -104,9 +98,8 @@ static void test_copy_rule(void)
 		};
 		struct ipc_group group;
 
-		status.version = cases[i].version;
 		tap_ok(!ipc_group_add(&ipc, &add, &group) && sent_keep_copy() == cases[i].added &&
-		       !ipc_group_set(&ipc, &add, &status) && sent_keep_copy() == cases[i].reloaded,
+		       !ipc_group_set(&ipc, &add) && sent_keep_copy() == cases[i].reloaded,
 		       cases[i].name);
 	}
 	tap_ok(!ipc_status(&ipc, "kv", &status) && status.copy_rule == IPC_COPY_ALLOW,

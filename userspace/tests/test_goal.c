@@ -5,7 +5,6 @@
 
 #include "captured.h"
 #include "cli/output.h"
-#include "core.h"
 #include "enroll/goal.h"
 #include "tap.h"
 
@@ -17,8 +16,6 @@ static const struct state {
 	{ "the initial configuration is always in effect", 0, 0, 1, EXIT_DONE },
 	{ "a later one is once it governs the next slot", 10, 5000, 4999, EXIT_DONE },
 	{ "and not before", 10, 5000, 4998, EXIT_UNKNOWN },
-	{ "an old module has the narrow window", 10, 0, 10 + PAXOS_WINDOW - 1, EXIT_DONE },
-	{ "which must have passed too", 10, 0, 10 + PAXOS_WINDOW - 2, EXIT_UNKNOWN },
 	{ "a status from before the configuration proves nothing", 900, 500, 899, EXIT_UNKNOWN },
 }, *state;
 

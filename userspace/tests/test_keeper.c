@@ -30,8 +30,6 @@
 
 static struct scene {
 	bool standby, move;
-	bool old_module;	/* it lingers for at most an hour */
-	int linger_error;
 } scene;
 
 static struct lock_request request;
@@ -137,9 +135,7 @@ static int serve(unsigned long command, uint32_t value)
 	switch (command) {
 	case PAXOS_LOCK_LINGER:
 		note("linger %u; ", value / 1000);
-		if (scene.old_module && value > PAXOS_LOCK_TIME_MAX_MS)
-			return ERANGE;
-		return scene.linger_error;
+		return 0;
 	case PAXOS_LOCK_FEED:
 		fed_ms = value;
 		return 0;
@@ -208,10 +204,7 @@ int main(void)
 	     "linger 60; start; linger 56; ");
 	CASE("a command that outlasts it leaves no rest", "--min-hold 3",
 	     "linger 3; start; linger 0; ");
-	CASE("an old module is asked for an hour instead", "--min-hold 7200",
-	     "linger 7200; linger 3600; start; linger 7196; linger 3600; ", .old_module = true);
-	CASE("another error does not lengthen the hold", "--min-hold 60",
-	     "linger 60; start; linger 56; ", .linger_error = ENOENT);
+	CASE("a hold may exceed an hour", "--min-hold 7200", "linger 7200; start; linger 7196; ");
 	CASE("a standby ends --min-hold, and stops the command", MOVABLE,
 	     GIVES_UP("this host is on standby"), .standby = true);
 	CASE("so does a move", MOVABLE, GIVES_UP("it is being moved to another node"),

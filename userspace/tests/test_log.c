@@ -432,9 +432,6 @@ static void test_conditions(void)
 	CASE("which may fail to catch up", "propose kv b --after 2", 4, "*use another node\n",
 	     .log = "aa", .late_s = 11, .late_format = 6);
 	CASE("an empty log has no format yet", "-b propose kv b --after 0", 0, "1\n");
-	node.log_format_max = 5;
-	CASE("an older module must be upgraded first", "propose kv b --after 1", 2,
-	     "*module is too old for --after*\n", .log = "a", .calls = "");
 }
 
 static const int signals[] = { SIGINT, SIGTERM, SIGHUP, SIGPIPE };

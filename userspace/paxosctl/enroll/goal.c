@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "../core.h"
 #include "goal.h"
 
 #define POLL_MS 50
@@ -41,12 +40,12 @@ static bool satisfies(const struct ipc_member_change *change, const struct ipc_p
 }
 
 /*
- * Does the configuration of @slot govern the next slot?  If it is newer than @status, that has not
- * reached @slot.  Version 0.7.0 does not report @status->governs, and always has the narrow window.
+ * Does the configuration of @slot govern the next slot?  If @status has not reached @slot, its
+ * @governs belongs to an earlier configuration.
  */
 static bool is_in_effect(const struct ipc_status *status, uint64_t slot)
 {
-	return !slot || status->delivered + 1 >= port_max(status->governs, slot + PAXOS_WINDOW);
+	return status->delivered >= slot && status->delivered + 1 >= status->governs;
 }
 
 int goal_check(const struct queued *queued, const struct ipc_member_change *change, bool *holds,

@@ -38,7 +38,7 @@ static bool receive(struct overhearing *overhearing, struct roster *roster)
 
 	if (recvfrom(overhearing->fd, &magic, sizeof(magic), 0, (void *)&source, &size) < 0)
 		return false;
-	/* A group without a key sends its HELLOs in format 1. */
+	/* A member that is too old to work with this host still shows that the group exists. */
 	if (le32toh(magic) != PAXOS_MAGIC_V1 && le32toh(magic) != PAXOS_MAGIC_V2)
 		return true;
 	roster_add_seed(roster, &source);

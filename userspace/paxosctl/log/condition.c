@@ -19,9 +19,6 @@ int condition_begin(const struct pipeline *pipeline)
 		return ipc_fail(pipeline->ipc, error);
 	if (status.log_format >= PAXOS_LOG_FORMAT_CHECKED)
 		return EXIT_DONE;
-	if (status.log_format_max < PAXOS_LOG_FORMAT_CHECKED)
-		return fail(EXIT_REFUSED, "the loaded module is too old for --after: upgrade every member, then run paxosctl upgrade finalize %s",
-			    pipeline->group);
 	/* A lagging node may not have learned yet that the upgrade is finalized. */
 	code = barrier_catch_up(pipeline->ipc, pipeline->group, &status);
 	/* An empty log has no format yet, so the module decides later. */

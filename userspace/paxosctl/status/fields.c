@@ -62,7 +62,7 @@ const struct field status_fields[] = {
 	{ MEMBER(single_copy), .metric = "paxos_single_copy_slots",
 	  .help = "Slots that this tie-breaker has trimmed, and that too few hosts have." },
 	{ MEMBER(window), .key = "window", .zero_is_null = true, .metric = "paxos_window_slots",
-	  .help = "Slots that this node may have in flight; 0 if the module does not report it." },
+	  .help = "Slots that this node may have in flight; 0 during startup." },
 };
 
 const struct field *field_at(size_t offset)
