@@ -48,6 +48,8 @@ u16 fingerprint_message(u16 number)
 	case PAXOS_LEARNT:
 	case PAXOS_TRIMMED:
 	case PAXOS_BARRIER_ANSWER:
+	case PAXOS_READ:
+	case PAXOS_READ_ACK:
 		body->commit = 0;
 		break;
 	}
@@ -241,6 +243,15 @@ static void reduce_queue(struct paxos_replica *r)
 	}
 }
 
+static void reduce_conditions(struct paxos_conditions *c)
+{
+	for (u32 i = 0; i < PAXOS_WAITING_MAX; i++) {
+		intern_value(&c->waiting[i].value);
+		if (i >= c->count)
+			CLEAR(c->waiting[i]);
+	}
+}
+
 static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 {
 	clear_timers(r);
@@ -256,6 +267,7 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 		CLEAR(r->phase1.fault[i]);
 	reduce_promise(&r->acceptor.promise);
 	reduce_queue(r);
+	reduce_conditions(&r->conditions);
 	CLEAR(r->acceptor.replies);
 	/* Only HELLOs compare histories. */
 	CLEAR(r->history);

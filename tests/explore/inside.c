@@ -4,6 +4,7 @@
  * exchanged.  Only this file and fingerprint.c use the replica's fields and internal functions.
  */
 #include "explore.h"
+#include "include/paxos/version.h"
 
 #define BARRIERS_PER_INCARNATION	16
 
@@ -21,6 +22,7 @@ void inside_connect(struct paxos_replica *r)
 		/* A peer that follows this node neither needs a relay nor can be one. */
 		r->peer[i].leader_ballot = paxos_ballot(1, r->settings.node);
 		r->peer[i].log_format = PAXOS_LOG_FORMAT;
+		r->peer[i].summary.version = PAXOS_VERSION_CODE;
 		/* The leader does not rely on its direct vote to a follower with a slow disk. */
 		r->peer[i].summary.write_us = budget.indirect ? ~0u : 0;
 	}

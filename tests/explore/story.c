@@ -89,6 +89,10 @@ static void print_fields(const struct paxos_message *m)
 	case PAXOS_BARRIER:
 		printf("request %llu, promise %s", m->number, ballot_text(m->ballot));
 		break;
+	case PAXOS_READ:
+		printf("request %llu", m->number);
+		break;
+	case PAXOS_READ_ACK:
 	case PAXOS_BARRIER_ANSWER:
 		printf("request %llu, slot %llu", m->number, m->slot);
 		break;

@@ -2,7 +2,7 @@
 /*
  * Answers: what the table says about a proposal that needs no further attempt (rules 11, 14, 15).
  *
- * This file has no state.  Only pending.c calls it, and then releases the proposal.
+ * This file has no state.  Its callers, pending.c and conditions.c, then release the proposal.
  */
 #include "../state/state.h"
 
@@ -53,18 +53,48 @@ void paxos_answer_delivered(const struct paxos_replica *r, struct paxos_effects 
 	paxos_answer(fx, cookie, &a);
 }
 
-/* The condition of @entry has failed in the slot that was just applied. */
+/* Answer the client's proposal @w and return true if it was delivered, or never can be. */
+bool paxos_answer_if_settled(const struct paxos_replica *r, const struct paxos_waiting *w,
+			     struct paxos_effects *fx)
+{
+	struct paxos_entry entry = {
+		.id = { .client = true, .incarnation = w->client, .sequence = w->sequence },
+		.value = w->value,
+		.ordered = w->ordered,
+	};
+	u64 first = 0;
+
+	/* A client's sequence number must be from 1 to PAXOS_SLOT_LIMIT. */
+	if (w->sequence - 1 < PAXOS_SLOT_LIMIT &&
+	    !paxos_table_delivered(&r->table, &entry.id, &first))
+		return false;
+	paxos_answer_delivered(r, fx, w->cookie, &entry, first, NULL);
+	return true;
+}
+
+/* Answer a proposal that was never sent.  Another attempt by a client may still be chosen. */
+void paxos_answer_unsent(struct paxos_effects *fx, const struct paxos_waiting *w,
+			 enum paxos_outcome outcome)
+{
+	struct paxos_answer a = { .outcome = outcome };
+
+	if (w->client && outcome == PAXOS_OUTCOME_WITHDRAWN)
+		a.outcome = PAXOS_OUTCOME_UNKNOWN;
+	paxos_answer(fx, w->cookie, &a);
+}
+
+/* @condition fails after the last slot that was applied.  @client: the proposal has a client id. */
 void paxos_answer_lost(const struct paxos_replica *r, struct paxos_effects *fx, u64 cookie,
-		       const struct paxos_entry *entry)
+		       bool client, u64 condition)
 {
 	struct paxos_answer a = {
 		.outcome = PAXOS_OUTCOME_REFUSED,
 		.why = PAXOS_WHY_LOST,
 		.slot = r->table.last_value,
 	};
-	u64 after = paxos_entry_after(entry);
+	u64 after = condition - 1;
 
-	if (entry->id.client && (after > r->table.slot || after < r->table.forgotten_through)) {
+	if (client && (after > r->table.slot || after < r->table.forgotten_through)) {
 		a.outcome = PAXOS_OUTCOME_STALE;
 		a.why = PAXOS_WHY_UNCERTAIN;
 	}

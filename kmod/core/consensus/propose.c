@@ -20,10 +20,7 @@
 void paxos_propose_begin(struct paxos_replica *r)
 {
 	r->proposer.next_slot = port_max(r->commit, r->phase1.reported_commit) + 1;
-	/*
-	 * Mode basic needs the no-op only in an empty log: barriers also use journal space, and a
-	 * log without a slot cannot be trimmed.
-	 */
+	/* Mode basic needs the no-op only in an empty log, which has no identity yet. */
 	r->proposer.noop_due = !paxos_is_basic(r) ||
 			       (r->proposer.next_slot == 1 && !paxos_pending_any(r));
 	r->proposer.open_bytes = 0;

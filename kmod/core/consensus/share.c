@@ -65,11 +65,12 @@ u32 paxos_replica_pipeline(const struct paxos_replica *r)
 bool paxos_replica_share_used(struct paxos_replica *r)
 {
 	const struct paxos_pending *p = &r->pending;
-	u32 waiting = p->waiting_tail - p->waiting_head;
+	u32 waiting = p->waiting_tail - p->waiting_head + r->conditions.count;
 	u32 share = share_of(r);
 	u64 bytes = p->waiting_bytes + p->unanswered_bytes;
 
-	if (waiting == PAXOS_WAITING_MAX || waiting + p->unanswered >= share)
+	if (waiting + r->conditions.attempts >= PAXOS_WAITING_MAX ||
+	    waiting + p->unanswered >= share)
 		return true;
 	share = port_min(share, 2 * PAXOS_WINDOW);
 	return !paxos_pipeline_has_room(r, bytes * PAXOS_WINDOW / share);

@@ -132,7 +132,7 @@ static bool round_is_done(const struct paxos_replica *r)
 /*
  * Has another node run a round within the backoff time?  Large promises on a thin link make a round
  * longer than any fixed backoff.  A rival that has finished phase 1 counts only while a slot is
- * undecided, because rounds for barriers decide nothing and can follow each other without end.
+ * undecided, because a round may decide nothing.
  */
 static bool rival_is_active(const struct paxos_replica *r)
 {

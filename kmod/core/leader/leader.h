@@ -70,6 +70,13 @@ struct paxos_basic {
 	bool gap;			/* a round is needed to finish undecided slots */
 };
 
+/* In mode basic, the voters' replies for one barrier (reads.c). */
+struct paxos_replies {
+	u32 replied;			/* mask of the members; it may include this node */
+	u64 slot;			/* the highest that they have reported */
+	u64 replied_us;			/* when the last of them did */
+};
+
 /* A barrier in flight, for a local request or for a peer. */
 struct paxos_barrier {
 	u64 number;			/* assigned by this node; 0: this element is free */
@@ -86,11 +93,12 @@ struct paxos_barrier {
 	 * in mode basic the ballot whose phase 1 must succeed.  Afterwards: the confirming ballot.
 	 */
 	u64 round;
-	u64 sent_us;			/* the last BARRIER toward the leader; 0: none yet */
+	u64 sent_us;			/* the last BARRIER or READ for it; 0: none yet */
 	u64 sent_ballot;		/* the ballot of that leader */
 	u64 session, peer_number;	/* the requesting peer's session, and its own @number */
 	u64 requested_us;		/* the last BARRIER from that peer */
 	u64 promised;			/* the peer's promise in that BARRIER; 0: it named none */
+	struct paxos_replies read;
 };
 
 struct paxos_barriers {
@@ -331,6 +339,14 @@ bool paxos_barrier_wanted(const struct paxos_replica *r);
 void paxos_barrier_on_prepare(struct paxos_replica *r);
 void paxos_barrier_stop(struct paxos_replica *r);
 void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* reads.c */
+void paxos_on_read(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+		   struct paxos_effects *fx);
+void paxos_on_read_ack(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_read_confirm(struct paxos_replica *r, struct paxos_barrier *b);
+bool paxos_read_needs_round(const struct paxos_replica *r, const struct paxos_barrier *b);
+void paxos_read_send(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* space.c */
 u64 paxos_space_pause_us(const struct paxos_replica *r);

@@ -2,9 +2,9 @@
 /*
  * Journal renewal: reclaiming space when there is nothing to trim.
  *
- * Elections use journal space, and in mode basic so does each barrier.  A trim frees only the space
- * before the slots that it keeps, and there is nothing to trim if no slot was chosen since the last
- * trim.  The node then writes one batch with the base table and all entries above the trim point.
+ * Ballots use journal space even if they choose nothing.  A trim frees only the space before the
+ * slots that it keeps, and there is nothing to trim if no slot was chosen since the last trim.
+ * The node then writes one batch with the base table and all entries above the trim point.
  * That batch holds everything that was promised and accepted, so replay can begin there.  If the
  * entries do not fit in one batch, they must be chosen first.
  *
@@ -15,25 +15,6 @@
  * Renewal runs on a tick, and has no state of its own.
  */
 #include "../state/state.h"
-
-/* Returns slot number @slot if the journal holds an entry for it, or else NULL. */
-static struct paxos_slot *recorded_slot(struct paxos_replica *r, u64 slot)
-{
-	struct paxos_slot *at = paxos_slot_at(r, slot);
-
-	return at && (at->ballot || at->learned) ? at : NULL;
-}
-
-/* The highest slot in the journal above the commit index and at most @limit; 0: there is none. */
-u64 paxos_renew_last_recorded(struct paxos_replica *r, u64 limit)
-{
-	u64 slot;
-
-	for (slot = port_min(limit, r->delivered + paxos_ahead(r)); slot > r->commit; slot--)
-		if (recorded_slot(r, slot))
-			return slot;
-	return 0;
-}
 
 /*
  * Do the table and all entries fit in the batch?  False if a chosen slot has left the memory, and
@@ -47,7 +28,7 @@ static bool fits_one_batch(struct paxos_replica *r, const struct paxos_effects *
 	u64 slot;
 
 	for (slot = r->trim + 1; slot <= r->delivered + paxos_ahead(r); slot++) {
-		at = recorded_slot(r, slot);
+		at = paxos_slot_recorded(r, slot);
 		if (!at && slot <= r->commit)
 			return false;
 		if (!at)
@@ -112,7 +93,7 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		rewrite_chosen(r, fx);
 	paxos_replica_rewrite_base(r, fx);
 	for (slot = r->commit + 1; slot <= r->delivered + paxos_ahead(r); slot++) {
-		at = recorded_slot(r, slot);
+		at = paxos_slot_recorded(r, slot);
 		if (at && at->learned)
 			paxos_record_learned(r, fx, at);
 		else if (at)

@@ -79,7 +79,6 @@ void paxos_install_forget_refusal(struct paxos_replica *r, unsigned int member);
 void paxos_install_forget_member(struct paxos_replica *r, unsigned int member);
 
 /* renew.c */
-u64 paxos_renew_last_recorded(struct paxos_replica *r, u64 limit);
 void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx);
 
 #endif /* _PAXOS_CORE_SNAPSHOT_H */

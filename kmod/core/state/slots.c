@@ -56,6 +56,25 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 	return at;
 }
 
+/* Returns slot number @slot if it is in memory and the journal has an entry for it, or NULL. */
+struct paxos_slot *paxos_slot_recorded(struct paxos_replica *r, u64 slot)
+{
+	struct paxos_slot *at = paxos_slot_at(r, slot);
+
+	return at && (at->ballot || at->learned) ? at : NULL;
+}
+
+/* The highest slot in the journal above the commit index and at most @limit; 0: there is none. */
+u64 paxos_slots_last_recorded(struct paxos_replica *r, u64 limit)
+{
+	u64 slot;
+
+	for (slot = port_min(limit, r->delivered + paxos_ahead(r)); slot > r->commit; slot--)
+		if (paxos_slot_recorded(r, slot))
+			return slot;
+	return 0;
+}
+
 /* A slot was delivered.  Free an old value as soon as the narrow ring would, to save memory. */
 void paxos_slots_release(struct paxos_replica *r)
 {

@@ -325,6 +325,7 @@ static void say_nothing(struct node *node, u8 type)
 	case PAXOS_HEARTBEAT:
 	case PAXOS_HEARTBEAT_ACK:
 	case PAXOS_BARRIER_ANSWER:
+	case PAXOS_READ_ACK:
 		sim_fail(node->sim, "rules 7, 16: n%u must not vote, and sends a %s", node->id,
 			 paxos_message_name(type));
 	}
@@ -341,6 +342,19 @@ static void say_confirmed(struct node *node)
 			sim_fail(sim, "rule 10: n%u takes part, and n%u has not confirmed all disks",
 				 node->id, i + 1);
 	sim->model.confirmed = true;
+}
+
+/* A READ_ACK covers each vote of its sender. */
+static void say_highest(struct node *node, u64 highest)
+{
+	const struct slot_model *at;
+	u32 i;
+
+	for (u64 slot = highest + 1; slot <= node->sim->model.voted; slot++)
+		for (i = 0, at = model_slot(node->sim, slot); i < at->votes; i++)
+			if (at->vote[i].durable >> node->index & 1)
+				sim_fail(node->sim, "barrier: n%u hides its vote in slot %llu",
+					 node->id, (ull)slot);
 }
 
 /* A body leaves the node now. */
@@ -400,6 +414,9 @@ void model_send(struct node *node, const struct paxos_message *m)
 		break;
 	case PAXOS_LEARNT:
 		say_learnt(node, m);
+		break;
+	case PAXOS_READ_ACK:
+		say_highest(node, m->slot);
 		break;
 	}
 }

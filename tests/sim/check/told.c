@@ -31,7 +31,7 @@ u64 model_call(struct node *node, u8 kind, u64 value)
 	}
 	model->call[model->calls++] = (struct call) {
 		.kind = kind, .node = node->index, .life = node->life, .value = value,
-		.slot = kind == CALL_BARRIER ? model->answered : 0,
+		.slot = kind == CALL_BARRIER || kind == CALL_VALUE ? model->answered : 0,
 		.delivered = node->delivered,
 	};
 	if (value) {
@@ -111,6 +111,20 @@ static void deliver_winner(struct sim *sim, struct slot_model *at, const struct 
 			 (ull)at->count - 1, (ull)value->count);
 }
 
+/* Rule 15: a node has one attempt for each condition.  That of a client ends with its request. */
+static void check_attempt(struct sim *sim, const struct paxos_entry *entry)
+{
+	struct paxos_entry *last = &sim->model.attempt[entry->id.origin - 1];
+
+	if (!entry->condition || entry->id.client)
+		return;
+	if (last->condition == entry->condition && last->id.nonce == entry->id.nonce &&
+	    last->id.sequence != entry->id.sequence)
+		sim_fail(sim, "waste: n%u gives two values that follow slot %llu a slot each",
+			 entry->id.origin, (ull)paxos_entry_after(entry));
+	*last = *entry;
+}
+
 static void deliver_value(struct sim *sim, struct slot_model *at, u64 slot)
 {
 	u64 number = model_number(sim, &at->entry.value);
@@ -166,6 +180,7 @@ static void deliver_first(struct sim *sim, struct slot_model *at, const struct p
 		at->entry.value.data = copy->data;
 	}
 	type = history_apply(sim, chosen->slot);
+	check_attempt(sim, &at->entry);
 	if (at->entry.type == PAXOS_ENTRY_VALUE)
 		deliver_value(sim, at, chosen->slot);
 	if (at->type != type)
@@ -438,26 +453,20 @@ static bool is_different(struct node *node, const struct call *call, u64 slot)
 	       (slot ? slot == used : value->sequence == 1 && is_outlived(node, call, value));
 }
 
-/* Rule 15: the first slot from @from on in which @call lost to the value in slot @last, or 0. */
+/*
+ * Rule 15: the first slot, from @from on, after which @call would lose to the value in slot @last;
+ * 0: none.  It must not precede a slot that was reported before the call.
+ */
 static u64 losing_slot(struct node *node, const struct call *call, u64 from, u64 last)
 {
-	const struct value *value = &node->sim->model.value[call->value - 1];
-	const struct slot_model *at;
-	bool same;
-	u64 slot;
+	u64 slot = port_max(port_max(from, last), port_max(call->slot, call->delivered)) ?: 1;
 
-	for (slot = port_max(from, call->delivered + 1); slot <= node->delivered; slot++) {
-		at = &node->sim->model.slot[slot];
-		if (at->entry.condition != value->condition || value->condition == last + 1 ||
-		    at->last_value != last)
-			continue;
-		/* A client may have given another value the same id and condition. */
-		same = value->client ? at->entry.id.incarnation == value->client &&
-				       at->entry.id.sequence == value->sequence :
-				       model_number(node->sim, &at->entry.value) == call->value;
-		if (same)
+	if (node->sim->model.value[call->value - 1].condition == last + 1)
+		return 0;
+	/* After an upgrade, a table's slot can stand for the last value. */
+	for (; slot <= node->delivered; slot++)
+		if (node->sim->model.slot[slot].last_value == last)
 			return slot;
-	}
 	return 0;
 }
 
@@ -491,6 +500,7 @@ static bool answer_verdict(struct node *node, u64 number, const struct paxos_ans
 		slot = value->client ? value->condition - 1 : 0;
 		true_answer = losing_slot(node, call, slot, answer->slot) && !value->slot;
 		value->refused = answer->why;
+		sim->model.answered = port_max(sim->model.answered, answer->slot);
 		break;
 	case PAXOS_WHY_UNCERTAIN:
 		fault_did(FAULT_UNCERTAIN);
