@@ -38,6 +38,9 @@
  */
 #define PAXOS_SMALL_MESSAGE	2048u
 
+/* The most bytes of delivered values that the core keeps in memory.  Its caller does the same. */
+#define PAXOS_MEMORY_BYTES	(4u << 20)
+
 /*
  * Effect: send a message.  The caller must hold it back until the journal is durable through the
  * batch with sequence number @lsn (rule 1).

@@ -64,6 +64,7 @@ struct paxos_log {
 	/* Slots @oldest to @delivered.  Only the engine may touch the other elements. */
 	struct cached_slot *ring;
 	u32 ring_slots;
+	u32 bytes;			/* the total length of those slots; only for the engine */
 };
 
 static struct cached_slot *cache_element(struct paxos_log *log, u64 slot)
@@ -152,19 +153,22 @@ void paxos_log_free(struct paxos_log *log)
 	kfree(log);
 }
 
-/*
- * Before @count slots are added, evict the oldest slots in excess of PAXOS_LOG_MEMORY whose
- * records are durable.  Evict up to two for each new slot, so that the cache shrinks again after
- * the journal has lagged.
+/**
+ * paxos_log_evict() - drop the cached slots that are trimmed, or that exceed the cache's limits
+ * @log: the group's log
+ *
+ * An untrimmed slot stays until its record is durable.  Called by the engine or by replay.
  */
-static void evict_slots(struct paxos_log *log, u32 count)
+void paxos_log_evict(struct paxos_log *log)
 {
-	u64 durable = paxos_journal_durable(log->journal);
+	u64 durable = paxos_journal_durable(log->journal), first = paxos_log_first(log);
 	u64 from = log->oldest, to = from;
 
-	while (to < from + 2 * count && log->delivered + 1 > to + PAXOS_LOG_MEMORY &&
-	       cache_element(log, to)->lsn <= durable)
-		to++;
+	while (to <= log->delivered &&
+	       (to < first ||
+		((log->delivered >= to + PAXOS_LOG_MEMORY || log->bytes > PAXOS_MEMORY_BYTES) &&
+		 cache_element(log, to)->lsn <= durable)))
+		log->bytes -= cache_element(log, to++)->entry.value.length;
 	if (to == from)
 		return;
 	spin_lock(&log->lock);
@@ -187,6 +191,7 @@ static void repair_slot(struct paxos_log *log, const struct paxos_chosen *chosen
 		paxos_buf_get(chosen->entry.value.buf);
 	spin_lock(&log->lock);
 	old = cached->entry;
+	log->bytes += chosen->entry.value.length - old.value.length;
 	cached->entry = chosen->entry;
 	cached->lsn = paxos_journal_next_lsn(log->journal);
 	spin_unlock(&log->lock);
@@ -201,6 +206,7 @@ static void append_slot(struct paxos_log *log, const struct paxos_chosen *chosen
 	assign_bit(chosen->slot & (log->slots - 1), log->noop, chosen->type == PAXOS_ENTRY_NOOP);
 	paxos_buf_get(chosen->entry.value.buf);
 	cached->entry = chosen->entry;
+	log->bytes += chosen->entry.value.length;
 	cached->ballot = chosen->ballot;
 	cached->lsn = lsn;
 	/* Pairs with paxos_log_delivered(): the slot is complete before readers can see it. */
@@ -221,7 +227,7 @@ void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen,
 {
 	u64 lsn = paxos_journal_next_lsn(log->journal), end;
 
-	evict_slots(log, count);
+	paxos_log_evict(log);
 	end = min(log->oldest + log->ring_slots, paxos_log_first(log) + log->slots);
 	for (; count; count--, chosen++) {
 		if (chosen->slot <= log->delivered)
@@ -248,6 +254,7 @@ void paxos_log_skip(struct paxos_log *log, u64 through)
 		return;
 	spin_lock(&log->lock);
 	log->oldest = through + 1;
+	log->bytes = 0;
 	WRITE_ONCE(log->first, through + 1);
 	/* Pairs with paxos_log_delivered(). */
 	smp_store_release(&log->delivered, through);

@@ -13,7 +13,7 @@ struct paxos_table;
 /* The maximum number of lost slots that are reported for repair at once. */
 #define PAXOS_LOST_MAX		64u
 
-/* The number of delivered slots kept in memory, or more while the journal lags; a power of two. */
+/* The most delivered slots that stay in memory, except while the journal lags; a power of two. */
 #define PAXOS_LOG_MEMORY	1024u
 
 struct paxos_log *paxos_log_new(struct paxos_journal *journal);
@@ -31,6 +31,8 @@ void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen,
  * effects.h).
  */
 void paxos_log_skip(struct paxos_log *log, u64 through);
+
+void paxos_log_evict(struct paxos_log *log);
 
 u64 paxos_log_first(const struct paxos_log *log);	/* first retained slot */
 u64 paxos_log_delivered(const struct paxos_log *log);	/* highest delivered slot */

@@ -72,6 +72,7 @@ static void clear_timers(struct paxos_replica *r)
 	CLEAR(r->journal.waiting_us);
 	CLEAR(r->pending.delivered_us);
 	CLEAR(r->barriers.answered_us);
+	CLEAR(r->snapshot.trimmed_us);
 	CLEAR(r->basic.backoff_us);
 	r->basic.next_round_us = r->basic.next_round_us > NOW_US;
 }
@@ -202,6 +203,7 @@ static void reduce_slot(const struct paxos_replica *r, struct paxos_slot *slot)
 		CLEAR(slot->report);
 	}
 	CLEAR(slot->sent_us);
+	CLEAR(slot->position);
 	intern_value(&slot->entry.value);
 	intern_value(&slot->report.value);
 }
@@ -274,6 +276,7 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	/* Flow control, which values of two bytes never reach, and batching, which is off. */
 	CLEAR(r->proposer.open_limit);
 	r->pipeline = (struct paxos_pipeline) { .asked = r->pipeline.asked && !r->table.widened };
+	CLEAR(r->delivered_bytes);
 	CLEAR(r->share);
 	CLEAR(r->deferred);
 	/* Only a restart or a change depends on the commit index in the journal. */

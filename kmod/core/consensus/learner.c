@@ -95,8 +95,8 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 		paxos_pending_delivered(r, chosen, first, fx);
 	r->delivered++;
 	paxos_history_note(r);
-	if (r->wide)
-		paxos_slots_release(r);
+	at->position = r->delivered_bytes;
+	r->delivered_bytes += at->entry.value.length;
 	if (chosen->type == PAXOS_ENTRY_CONFIG || r->delivered + 1 == paxos_newest_governs(r))
 		paxos_membership_changed(r, chosen->type == PAXOS_ENTRY_CONFIG);
 	if (at->faulty && !paxos_repair_add(r, at->slot))
@@ -113,6 +113,9 @@ void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 	bool awaited = r->pending.unanswered;
 	u32 from = fx->chosens;
 
+	/* The values in @fx->chosen have no reference of their own. */
+	if (!from)
+		paxos_slots_release(r, 0);
 	while (r->delivered < r->commit && !r->failed && !r->crosscheck.outvoted &&
 	       deliver_next(r, fx))
 		;

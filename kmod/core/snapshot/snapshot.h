@@ -15,6 +15,7 @@ struct paxos_snapshot {
 	u8 encoded[PAXOS_TABLE_SIZE_MAX];
 	u64 cookie;			/* the request that waits for @base_lsn; 0: none */
 	u64 trim_reported;		/* the trim point last passed to the caller as an effect */
+	u64 trimmed_us;			/* when the trim point last moved */
 	u64 skipped;			/* last slot of a snapshot not yet reported; 0: none */
 	u64 trim_in_header;		/* the highest trim point in a replayed batch header */
 

@@ -4,7 +4,8 @@
  *
  * The ring covers paxos_ahead() slots above the last delivered slot and PAXOS_BEHIND up to it.
  * An element is reused only when its old slot is delivered and that slot's record is durable.
- * After that, the old slot can be read only from the journal.
+ * Such a slot is released sooner if newer values take PAXOS_MEMORY_BYTES, or if it is trimmed.
+ * After that, it can be read only from the journal.
  *
  * These functions run in steps, flushes and replay.  Those that append a record require that the
  * batch has space for it.
@@ -45,8 +46,8 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 	port_keep(at);
 	if (!slot || at->slot == slot)
 		return slot ? at : NULL;
-	/* Rule 6: a trimmed slot must not be created again, because it would appear free. */
-	if (slot <= r->trim || slot > r->delivered + paxos_ahead(r) ||
+	/* Rule 6: a trimmed or released slot must not be created again: it would appear free. */
+	if (slot <= port_max(r->trim, r->released) || slot > r->delivered + paxos_ahead(r) ||
 	    slot + PAXOS_BEHIND <= r->delivered)
 		return NULL;
 	if (at->slot > slot || !paxos_is_durable(r, at->lsn))
@@ -75,13 +76,26 @@ u64 paxos_slots_last_recorded(struct paxos_replica *r, u64 limit)
 	return 0;
 }
 
-/* A slot was delivered.  Free an old value as soon as the narrow ring would, to save memory. */
-void paxos_slots_release(struct paxos_replica *r)
+/* Is the delivered slot @at too old to stay in memory? */
+static bool is_surplus(const struct paxos_replica *r, const struct paxos_slot *at)
 {
-	struct paxos_slot *at = paxos_slot_at(r, r->delivered - PAXOS_SLOTS);
+	return at->slot + PAXOS_SLOTS <= r->delivered ||
+	       r->delivered_bytes - at->position > PAXOS_MEMORY_BYTES;
+}
 
-	if (at && paxos_is_durable(r, at->lsn))
+/* Free the oldest delivered slots that are surplus or at most @through, once they are durable. */
+void paxos_slots_release(struct paxos_replica *r, u64 through)
+{
+	struct paxos_slot *at;
+
+	for (; r->released < r->delivered; r->released++) {
+		at = paxos_slot_at(r, r->released + 1);
+		if (!at)
+			continue;
+		if ((at->slot > through && !is_surplus(r, at)) || !paxos_is_durable(r, at->lsn))
+			return;
 		free_slot(at);
+	}
 }
 
 /*

@@ -36,6 +36,7 @@ struct paxos_slot {
 	/* Proposer and learner. */
 	u64 sent_us;			/* when the leader last sent an ACCEPT for it */
 	u8 resent;			/* repetitions of that; at most PAXOS_DOUBLINGS_MAX */
+	u32 position;			/* once it is delivered: @delivered_bytes before it */
 	u64 vote_ballot;		/* the ballot that @votes counts for (rule 4) */
 	u32 votes;			/* mask of the members that accepted at @vote_ballot */
 	bool chosen;			/* @entry is known to be chosen; never cleared */
@@ -57,7 +58,7 @@ struct paxos_slot {
 struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot);
 struct paxos_slot *paxos_slot_recorded(struct paxos_replica *r, u64 slot);
 u64 paxos_slots_last_recorded(struct paxos_replica *r, u64 limit);
-void paxos_slots_release(struct paxos_replica *r);
+void paxos_slots_release(struct paxos_replica *r, u64 through);
 bool paxos_slots_blocked(const struct paxos_replica *r, u64 last);
 void paxos_slot_to_item(const struct paxos_slot *slot, struct paxos_item *item);
 void paxos_slots_forget_reports(struct paxos_replica *r);
