@@ -109,7 +109,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	group->gid_snapshots = request->gid_snapshots;
 	group->exclusive = request->exclusive;
 	group->kernel = request->kernel;
-	group->retain.slots = request->retain;
+	group->retain.values = request->retain;
 	group->retain.keep_copy = request->keep_copy;
 	group->listen = request->listen;
 	group->net = net;

@@ -204,7 +204,7 @@ struct paxos_group_request {
 	bool gid_snapshots;		/* @gid may also trim and install snapshots */
 	bool exclusive;			/* the log is reserved for a kernel module */
 	u8 kernel;			/* enum paxos_kernel, or 0 */
-	u64 retain;			/* slots to keep; 0: retain is disabled */
+	u64 retain;			/* values to keep; 0: retain is disabled */
 	u8 priority;
 	bool never_lead;
 	bool keep_copy;

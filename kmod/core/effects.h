@@ -272,7 +272,7 @@ struct paxos_effects {
 	bool journal_filling;		/* nearly full: propose no more values */
 	bool journal_full;		/* no space for new values */
 	bool journal_low;		/* no space for anything but the table of a trim */
-	bool journal_trimming;		/* an automatic trim is about to free space */
+	bool journal_trimming;		/* an automatic trim frees space for a waiting value */
 	bool journal_renew_due;		/* rewriting the table would free space (see renew.c) */
 	bool journal_scarce;		/* it is worth rewriting the chosen slots as well */
 };

@@ -160,6 +160,17 @@ static bool is_sending(const struct paxos_replica *r, unsigned int i)
 	return path && path->inbox.protocol_us + paxos_election_us(r) > r->now_us;
 }
 
+/* Rule 17: does a value wait, here or on a peer, that this node has yet to store? */
+static bool value_waits(const struct paxos_replica *r)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (r->peer[i].has_value && paxos_in_contact(r, i))
+			return true;
+	return paxos_pending_has_value(r);
+}
+
 /* Fill in all of @v.  It holds no pointers into the replica. */
 void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 {
@@ -174,6 +185,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		.durable = r->journal.commit.durable,
 		.delivered = r->delivered,
 		.last_value = r->table.last_value,
+		.trimmed_value = r->snapshot.base.last_value,
 		.config = r->table.newest.slot,
 		.governs = paxos_newest_governs(r),
 		.wide = r->table.widened,
@@ -195,6 +207,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		v->receiving |= v->leader && !paxos_leads(r) && is_sending(r, i);
 	}
 	v->state = replica_state(r, v);
+	v->value_waits = v->voters_up >= v->need && value_waits(r);
 	paxos_health_view(r, v);
 	paxos_succession_view(r, v);
 	paxos_survey_view(r, v);

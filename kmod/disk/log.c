@@ -27,10 +27,12 @@
 
 #include "../buf.h"
 #include "../container.h"
+#include "../core/trimming/rules.h"
 #include "../pins.h"
 #include "log.h"
 #include "private.h"
 #include "tables.h"
+#include "values.h"
 
 /*
  * The capacity of the cache, which fills up while the journal lags.  It is a power of two, and at
@@ -56,6 +58,7 @@ struct paxos_log {
 	 * the slot.
 	 */
 	unsigned long *noop;
+	struct paxos_values values;
 	struct paxos_tables tables;
 
 	u64 delivered;			/* highest delivered slot; read without a lock */
@@ -93,8 +96,9 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 	log->noop = kvcalloc(BITS_TO_LONGS(log->slots), sizeof(long), GFP_KERNEL_ACCOUNT);
 	log->ring_slots = RING_SLOTS;
 	log->ring = paxos_kvmalloc(RING_SLOTS * sizeof(*log->ring), GFP_KERNEL_ACCOUNT);
-	if (!log->noop || !log->ring ||
+	if (!log->noop || !log->ring || paxos_values_init(&log->values, log->slots) ||
 	    paxos_tables_init(&log->tables, paxos_journal_size(journal))) {
+		paxos_values_exit(&log->values);
 		kvfree(log->ring);
 		kvfree(log->noop);
 		kfree(log);
@@ -148,6 +152,7 @@ void paxos_log_free(struct paxos_log *log)
 	for (; log->oldest <= log->delivered; log->oldest++)
 		paxos_entry_clear(&cache_element(log, log->oldest)->entry);
 	paxos_tables_exit(&log->tables);
+	paxos_values_exit(&log->values);
 	kvfree(log->ring);
 	kvfree(log->noop);
 	kfree(log);
@@ -204,6 +209,7 @@ static void append_slot(struct paxos_log *log, const struct paxos_chosen *chosen
 	struct cached_slot *cached = cache_element(log, chosen->slot);
 
 	assign_bit(chosen->slot & (log->slots - 1), log->noop, chosen->type == PAXOS_ENTRY_NOOP);
+	paxos_values_note(&log->values, chosen->slot, chosen->type == PAXOS_ENTRY_VALUE);
 	paxos_buf_get(chosen->entry.value.buf);
 	cached->entry = chosen->entry;
 	log->bytes += chosen->entry.value.length;
@@ -412,6 +418,33 @@ void paxos_log_offer_table(struct paxos_log *log, const struct paxos_table *tabl
 u64 paxos_log_kept_table(const struct paxos_log *log, u64 slot)
 {
 	return paxos_tables_slot(&log->tables, slot);
+}
+
+/**
+ * paxos_log_describe() - fill in what the rules of trimming need from the log and the journal
+ * @log: the group's log
+ * @in: has the settings and the replica's current view
+ *
+ * Only for the engine.
+ */
+void paxos_log_describe(struct paxos_log *log, struct paxos_trimming_input *in)
+{
+	struct paxos_journal *journal = log->journal;
+
+	/* First, so that the other results are not older. */
+	in->freeing = paxos_journal_freed_through(journal) < in->trim;
+	in->capacity = paxos_ring_capacity(&journal->ring);
+	in->used = paxos_journal_used(journal);
+	in->value_bytes = paxos_journal_value_bytes(journal);
+	in->fullness = paxos_journal_fullness(journal);
+	in->trim_due = paxos_journal_trim_due(journal);
+	in->low = paxos_journal_low(journal);
+	in->least = paxos_journal_trim_point(journal, paxos_trimming_least_bytes(in));
+	in->ample = paxos_journal_trim_point(journal, paxos_trimming_ample_bytes(in));
+	in->kept_table = paxos_log_kept_table(log, in->ample);
+	if (in->retain)
+		in->values = paxos_values_newest(&log->values, min(in->trim, log->delivered) + 1,
+						 log->delivered, in->retain, &in->oldest_value);
 }
 
 /* Apply the next slot to @table.  On error @table is unchanged. */

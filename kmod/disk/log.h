@@ -9,6 +9,7 @@ struct paxos_journal;
 struct paxos_log;
 struct paxos_pins;
 struct paxos_table;
+struct paxos_trimming_input;
 
 /* The maximum number of lost slots that are reported for repair at once. */
 #define PAXOS_LOST_MAX		64u
@@ -50,6 +51,7 @@ int paxos_log_learn(struct paxos_log *log, const struct paxos_pins *pins, u64 sl
 
 void paxos_log_offer_table(struct paxos_log *log, const struct paxos_table *table, u64 position);
 u64 paxos_log_kept_table(const struct paxos_log *log, u64 slot);
+void paxos_log_describe(struct paxos_log *log, struct paxos_trimming_input *in);
 
 /*
  * Advance @table to the delivered slot @to.  Sleeps.  Returns -EINTR if *@stop was set, -ENOENT

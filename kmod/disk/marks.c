@@ -69,6 +69,7 @@ void paxos_marks_batch(struct paxos_journal *journal, u64 sequence, u64 address,
 	spin_lock_irqsave(&marks->lock, flags);
 	marks->mark[at] = (struct paxos_mark) {
 		.sequence = sequence, .address = address, .before = before,
+		.value_bytes = journal->values_taken,
 	};
 	spin_unlock_irqrestore(&marks->lock, flags);
 }
@@ -109,6 +110,7 @@ static bool find_start(struct paxos_journal *journal, const struct paxos_mark *t
 
 	*start = (struct paxos_mark) {
 		.sequence = le64_to_cpu(READ_ONCE(journal->supers.now.start_sequence)),
+		.value_bytes = READ_ONCE(journal->values_freed),
 	};
 	for (i = 0; i < marks->count; i++) {
 		spin_lock_irq(&marks->lock);
@@ -137,6 +139,37 @@ bool paxos_journal_trim_worthwhile(struct paxos_journal *journal, u64 slot, bool
 		paxos_ring_distance(&journal->ring,
 				    le64_to_cpu(READ_ONCE(journal->supers.now.start_offset)),
 				    start.address) >= PAXOS_RING_WORTH);
+}
+
+/* The lowest trim point that is known to free @bytes, or else the highest slot in the ring. */
+u64 paxos_journal_trim_point(struct paxos_journal *journal, u64 bytes)
+{
+	u64 start = le64_to_cpu(READ_ONCE(journal->supers.now.start_offset));
+	u64 sequence = le64_to_cpu(READ_ONCE(journal->supers.now.start_sequence));
+	u64 used = paxos_journal_used(journal), distance, offset;
+	const struct paxos_ring *ring = &journal->ring;
+	struct paxos_marks *marks = &journal->marks;
+	struct paxos_mark mark;
+	unsigned long flags;
+
+	for (distance = bytes; distance < used; distance += marks->interval) {
+		offset = start - ring->offset + distance;
+		spin_lock_irqsave(&marks->lock, flags);
+		mark = marks->mark[div_u64(offset < ring->size ? offset : offset - ring->size,
+					   marks->interval)];
+		spin_unlock_irqrestore(&marks->lock, flags);
+		if (mark.sequence > sequence &&
+		    paxos_ring_distance(ring, start, mark.address) >= bytes)
+			return mark.before;
+	}
+	return READ_ONCE(journal->archive.highest);
+}
+
+/* The newest trim point whose space is free.  Later reads of the used space include that. */
+u64 paxos_journal_freed_through(const struct paxos_journal *journal)
+{
+	/* Pairs with commit_start(). */
+	return smp_load_acquire(&journal->marks.freed_through);
 }
 
 /* The newest TABLE batch that is durable. */
@@ -201,6 +234,10 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 	smp_store_release(&journal->freed,
 			  journal->freed + paxos_ring_distance(&journal->ring, from,
 							       start.address));
+	/* Pairs with paxos_journal_value_bytes(). */
+	smp_store_release(&journal->values_freed, start.value_bytes);
+	/* Pairs with paxos_journal_freed_through(). */
+	smp_store_release(&journal->marks.freed_through, table->before);
 	/* Pairs with paxos_journal_renew_due(): free the space before publishing the table. */
 	smp_store_release(&journal->marks.super_table, table->address);
 	return 0;

@@ -47,6 +47,7 @@ struct replay {
 	struct paxos_restore restore;
 	struct paxos_ahead ahead;
 	struct paxos_rebuilder rebuilder;
+	bool holds_value;		/* the current batch does */
 
 	struct paxos_recovery *found;
 	u64 total;			/* estimated bytes to replay; 0: not estimated yet */
@@ -122,6 +123,7 @@ static int index_record(struct paxos_restore *restore, const struct paxos_batch_
 		if (err)
 			return err;
 		paxos_archive_note(journal, &record->slot, 1, view->address);
+		replay->holds_value |= record->entry.type == PAXOS_ENTRY_VALUE;
 	} else if (record->type == PAXOS_RECORD_TABLE) {
 		note_table(replay, view, record->slot);
 	} else {
@@ -154,6 +156,9 @@ static void end_batch(struct paxos_restore *restore, const struct paxos_batch_vi
 		pr_warn_ratelimited("%s: batch %llu at byte %llu is corrupt, and was rebuilt from parity: %s\n",
 				    replay->journal->path, view->sequence, view->address,
 				    repaired ? "rewritten" : "cannot rewrite it");
+	if (replay->holds_value)
+		replay->journal->values_taken += view->sectors * PAXOS_SECTOR_SIZE;
+	replay->holds_value = false;
 	paxos_log_offer_table(replay->log, paxos_replica_table(restore->replica), restore->bytes);
 	report_progress(replay);
 	cond_resched();

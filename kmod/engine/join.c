@@ -157,7 +157,7 @@ static noinline void answer_request(struct paxos_group *group, struct paxos_join
 			put_failure(&joins->request, answer);
 		put_addresses(group, answer);
 	}
-	answer->retain = cpu_to_le64(group->retain.slots);
+	answer->retain = cpu_to_le64(group->retain.values);
 	answer->journal_size = cpu_to_le64(paxos_journal_size(group->journal));
 	answer->kernel = group->kernel;
 	answer->flags |= group->exclusive ? PAXOS_JOIN_EXCLUSIVE : 0;

@@ -8,15 +8,15 @@
 
 /* Protected by the engine lock, except that retain_done() ends a request without it. */
 struct paxos_retain {
-	/* The number of slots to keep; 0: retain is disabled.  Also read without the lock. */
-	u64 slots;
+	/* The number of values to keep; 0: retain is disabled.  Also read without the lock. */
+	u64 values;
 	bool keep_copy;			/* single-copy = refuse; accessed without the lock */
 	bool in_flight;			/* @request is queued and has not completed */
 	struct paxos_request request;
 	struct paxos_trimming rules;
 };
 
-void paxos_retain_set(struct paxos_group *group, u64 slots);
+void paxos_retain_set(struct paxos_group *group, u64 values);
 
 /* Under the engine lock. */
 void paxos_retain_look(struct paxos_group *group);

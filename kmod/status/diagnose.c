@@ -139,6 +139,11 @@ static void explain_claim(const struct paxos_group *group, struct paxos_view *vi
 		 obstacle == PAXOS_OBSTACLE_SECOND_COPY)
 		set_reason(view, PAXOS_REASON_JOURNAL_SECOND_COPY,
 			   "this node cannot skip to its peers' trim point: it keeps slots that too few servers have, because single-copy = refuse");
+	else if (view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED &&
+		 obstacle == PAXOS_OBSTACLE_RETAIN)
+		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
+			   "snapshot needed: a skip would discard values that retain keeps; back them up, then install a snapshot through %llu or later",
+			   view->snapshot);
 	else if (claim && lacks_space(view, room))
 		set_reason(view, PAXOS_REASON_JOURNAL_CLAIMED,
 			   "the journal is %s: claim %s prevents trimming past slot %llu",

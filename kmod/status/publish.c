@@ -64,6 +64,9 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 		published->overwritten = group->disktest.error == -EMEDIUMTYPE;
 		published->trim_due = paxos_journal_uses(group->journal, 4);
 		published->single_copy = paxos_trimming_single_copy(&group->retain.rules.in);
+		published->copied = paxos_trimming_copied(&group->retain.rules.in);
+		published->lacks_space = group->retain.rules.lacks_space;
+		published->retained = group->retain.rules.in.values;
 	}
 	publish_state(group, published);
 	published->strays = group->strays;

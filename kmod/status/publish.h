@@ -33,6 +33,9 @@ struct paxos_published {
 	bool trim_due;			/* see struct paxos_status */
 	u32 stalled_ms;			/* see progress.c */
 	u64 single_copy;		/* see paxos_trimming_single_copy() */
+	u64 copied;			/* see paxos_trimming_copied() */
+	bool lacks_space;		/* as in struct paxos_trimming */
+	u64 retained;			/* the values that retain keeps */
 	u64 since_us;			/* when @state last changed */
 	u64 published_us;		/* time of the last update, partial or whole */
 	u64 viewed_us;			/* time of the last whole update */

@@ -22,7 +22,7 @@ KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../ku
 	 $(addprefix tests/kunit/,fixture script archive user/main)
 SALVAGE := tests/sim/salvage/salvage userspace/paxosctl/inspect/reader \
 	   $(addprefix userspace/paxosctl/recover/,survey merge rescue conditions histories)
-SHAPES := $(addprefix tests/sim/shapes/,run trims)
+SHAPES := $(addprefix tests/sim/shapes/,run trims kept housekeeping)
 DRIVER := tests/sim/machine/driver $(MACHINE)
 MACHINE_SIM := $(addprefix tests/sim/machine/,application run) $(DRIVER)
 LOCK := kmod/lock/entry kmod/lock/machine

@@ -142,6 +142,29 @@ static u32 first_kept(const struct disk *disk, u64 slot, u32 end)
 	return keep;
 }
 
+/* As paxos_journal_value_bytes(). */
+u64 disk_value_bytes(const struct disk *disk)
+{
+	u64 bytes = 0;
+	u32 i;
+
+	for (i = 0; i < disk->laids; i++)
+		bytes += disk->laid[i].holds_value ? disk->laid[i].bytes : 0;
+	return bytes;
+}
+
+/* The lowest trim point that frees at least @bytes, or else the highest slot in the ring. */
+u64 disk_trim_point(const struct disk *disk, u64 bytes)
+{
+	const struct laid *laid = disk->laid;
+	u64 highest = 0;
+
+	for (; laid < disk->laid + disk->laids &&
+	     paxos_ring_distance(&disk->ring, disk->laid[0].address, laid->address) < bytes; laid++)
+		highest = port_max(highest, laid->highest);
+	return highest;
+}
+
 /* Is a trim to @slot worth its table, in a ring that is low? */
 bool disk_worth(const struct disk *disk, u64 slot, bool all)
 {
@@ -325,6 +348,7 @@ void disk_note(struct disk *disk, struct laid *laid, const struct paxos_record *
 	case PAXOS_RECORD_LEARNED:
 		laid->highest = port_max(laid->highest, record->slot);
 		laid->holds_config |= record->entry.type == PAXOS_ENTRY_CONFIG;
+		laid->holds_value |= record->entry.type == PAXOS_ENTRY_VALUE;
 		laid->others |= laid->holds_config;
 		break;
 	case PAXOS_RECORD_TABLE:

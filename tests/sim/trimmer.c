@@ -100,6 +100,18 @@ static void report_if_due(struct node *node, const struct paxos_view *view, u32 
 	paxos_buf_put(body);
 }
 
+/* As kmod/disk/values.c. */
+static void count_values(struct sim *sim, struct paxos_trimming_input *in)
+{
+	u64 slot = model_slot(sim, in->delivered)->value_slot;
+
+	in->oldest_value = in->delivered + 1;
+	for (in->values = 0; in->values < in->retain && slot > in->trim; in->values++) {
+		in->oldest_value = slot;
+		slot = sim->model.slot[slot - 1].value_slot;
+	}
+}
+
 static void fill_input(struct node *node, const struct paxos_view *view)
 {
 	const struct trimmer_kept *kept = &node->trimmer.kept;
@@ -113,10 +125,17 @@ static void fill_input(struct node *node, const struct paxos_view *view)
 	in->heartbeat_ms = node->heartbeat_ms;
 	in->election_ms = node->election_ms;
 	paxos_trimming_view(in, view);
-	in->fullness = disk->used * 1000 / paxos_ring_capacity(&disk->ring);
+	count_values(node->sim, in);
+	in->capacity = paxos_ring_capacity(&disk->ring);
+	in->used = disk->used;
+	in->value_bytes = disk_value_bytes(disk);
+	in->fullness = in->used * 1000 / in->capacity;
 	in->trim_due = paxos_ring_trim_due(&disk->ring, disk->used);
 	in->low = paxos_ring_low(&disk->ring, disk->used);
-	in->kept_table = paxos_trimming_half(in) / TABLE_SLOTS * TABLE_SLOTS;
+	in->freeing = node->trimmed < view->trim;
+	in->least = disk_trim_point(disk, paxos_trimming_least_bytes(in));
+	in->ample = disk_trim_point(disk, paxos_trimming_ample_bytes(in));
+	in->kept_table = in->ample / TABLE_SLOTS * TABLE_SLOTS;
 	in->checkpoint = kept->checkpoint > view->trim ? kept->checkpoint : 0;
 	in->claim = kept->claim ?: PAXOS_UNBOUNDED;
 	in->claim_is_application = kept->application && kept->saved <= in->claim;
@@ -135,6 +154,7 @@ void trimmer_look(struct node *node, struct paxos_view *view)
 	trimmer->kept.on = true;
 	paxos_replica_view(node->replica, view);
 	fill_input(node, view);
+	paxos_trimming_look(&trimmer->rules);
 	for (i = 0; i < PAXOS_MEMBERS_MAX; i++)
 		if (exchange->peer[i])
 			free(paxos_exchange_expire(exchange, reporters, i, view->peer[i].node,

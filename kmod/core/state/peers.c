@@ -109,7 +109,9 @@ void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_mess
 	r->peer[from].full = m->flags & PAXOS_FLAG_FULL;
 	if (m->type != PAXOS_ACCEPTED)
 		r->peer[from].used = port_min(m->index, 1000);
-	if (m->type != PAXOS_HELLO)
+	if (m->type == PAXOS_HELLO)
+		r->peer[from].has_value = m->flags & PAXOS_FLAG_VALUE;
+	else
 		r->peer[from].free_mib = m->count;
 }
 

@@ -49,18 +49,19 @@ static inline u64 paxos_others_commit(const struct paxos_view *view)
 
 /*
  * Tell the replica how much space is free.  The owner of an exclusive group needs a value chosen
- * before it can trim, so its values may use the reserve.
+ * before it can trim, so its values may use the reserve.  So may the value for which a node with
+ * retain would trim (@yields).
  */
 static inline void paxos_trimming_effects(struct paxos_effects *fx, const struct paxos_usage *usage,
-					  bool exclusive)
+					  bool exclusive, bool yields)
 {
 	fx->journal_used = port_div(usage->used * 1000, usage->size);
 	fx->journal_free_mib = port_min((usage->size - usage->used) >> 20, 0xffff);
 	fx->journal_rations = exclusive ? paxos_ring_rations(usage->size, usage->used) : 0;
 	fx->journal_scarce = usage->filling;
 	fx->journal_low = usage->low;
-	fx->journal_filling = exclusive ? usage->low : usage->filling;
-	fx->journal_full = exclusive ? usage->low : usage->full;
+	fx->journal_filling = exclusive || yields ? usage->low : usage->filling;
+	fx->journal_full = exclusive || yields ? usage->low : usage->full;
 }
 
 /* The report of @node in its current session, or NULL. */

@@ -105,7 +105,7 @@ STATUS = {
     "vmgenid": bool,
     "disk": {"device": str, "size": int, "used": int, "percent_full": int,
              "room": ("ok", "full", "low", None), "error": (str, None)},
-    "snapshot_needed": (int, None), "strays": [STRAY],
+    "retained": None, "snapshot_needed": (int, None), "strays": [STRAY],
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
     "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
     "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 6,

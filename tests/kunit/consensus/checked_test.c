@@ -293,14 +293,65 @@ static void a_client_that_names_a_later_slot_may_still_win(struct kunit *test)
 	struct lab *lab = lab_start_led(test);
 	u64 slot = append(lab, A, "a", after(0, 0));
 
-	expect_failure(lab, ask(lab, C, "b", after(slot + 1, CLIENT)), PAXOS_WHY_LOST, slot);
-	expect_failure(lab, ask(lab, C, "b", after(slot + 3, CLIENT)), PAXOS_WHY_UNCERTAIN, slot);
-	/* The high bits count, in the journal too. */
+	expect_failure(lab, ask(lab, C, "b", after(slot - 1, CLIENT)), PAXOS_WHY_LOST, slot);
+	expect_failure(lab, ask(lab, C, "b", after(slot + 1, CLIENT)), PAXOS_WHY_UNCERTAIN, slot);
+	/* The high bits count. */
 	expect_failure(lab, ask(lab, C, "b", after(slot + (1ull << 32), 0)), PAXOS_WHY_LOST, slot);
 	expect_failure(lab, ask(lab, C, "b", after(PAXOS_AFTER_MAX, 0)), PAXOS_WHY_LOST, slot);
-	lab_live(lab, 2000);
-	lab_restart(lab, B);
-	KUNIT_EXPECT_EQ(test, lab->node[B].replica->table.last_value, slot);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->commit, slot);
+}
+
+static void cut_off(struct lab *lab, u8 node, bool cut)
+{
+	lab->cut[node] = cut ? ~0u : 0;
+	lab->cut[A] = cut ? paxos_bit(node) : 0;
+	lab->cut[B] = lab->cut[A];
+}
+
+static void a_lagging_node_reports_the_current_last_value(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	u64 slot = append(lab, C, "a", after(0, 0)), outdated, ahead;
+
+	cut_off(lab, C, true);
+	slot = append(lab, A, "b", after(slot, 0));
+	outdated = submit(lab, C, "c", after(0, 0));
+	ahead = submit(lab, C, "d", after(slot, 0));
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 1);
+	cut_off(lab, C, false);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, answer_to(lab, C, outdated).why, PAXOS_WHY_LOST);
+	KUNIT_EXPECT_GE(test, answer_to(lab, C, outdated).slot, slot);
+	KUNIT_EXPECT_EQ(test, answer_to(lab, C, ahead).outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
+static void a_retry_is_not_answered_from_the_slot_of_an_earlier_attempt(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	u64 last, retry;
+
+	cut_off(lab, C, true);
+	submit(lab, A, "a", after(0, 0));
+	KUNIT_EXPECT_EQ(test, ask(lab, B, "b", after(0, CLIENT)).why, PAXOS_WHY_LOST);
+	last = append(lab, A, "c", numbered(0, 0));
+	retry = submit(lab, C, "b", after(0, CLIENT));
+	cut_off(lab, C, false);
+	lab_live(lab, 3000);
+	expect_failure(lab, answer_to(lab, C, retry), PAXOS_WHY_LOST, last);
+}
+
+static void a_rival_that_waits_for_an_attempt_can_be_withdrawn(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	u64 first = submit(lab, B, "a", after(0, CLIENT)), second = submit(lab, B, "b", after(0, 0));
+	u64 third = submit(lab, B, "c", after(0, 0));
+
+	KUNIT_EXPECT_EQ(test, lab_drop(lab, B, A, PAXOS_FORWARD), 1);
+	lab_event(lab, B, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = second });
+	lab_event(lab, B, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = first });
+	KUNIT_EXPECT_EQ(test, answer_to(lab, B, second).outcome, PAXOS_OUTCOME_WITHDRAWN);
+	KUNIT_EXPECT_STREQ(test, log_text(lab, B, answer_to(lab, B, third).slot), "c");
 }
 
 static void a_forgotten_winner_is_not_told_that_it_lost(struct kunit *test)
@@ -323,11 +374,11 @@ static void a_forgotten_winner_is_not_told_that_it_lost(struct kunit *test)
 		paxos_table_apply(&r->table, &other, &first);
 	length = paxos_table_encode(&r->table, lab->node[A].table_bytes);
 	KUNIT_ASSERT_TRUE(test, paxos_table_decode(&r->table, lab->node[A].table_bytes, length));
-	paxos_answer_lost(r, fx, 1, &winner);
+	paxos_answer_lost(r, fx, 1, true, winner.condition);
 	KUNIT_EXPECT_EQ(test, fx->answer[0].why, PAXOS_WHY_UNCERTAIN);
 	KUNIT_EXPECT_EQ(test, fx->answer[0].outcome, PAXOS_OUTCOME_STALE);
 	winner.condition = r->table.slot - PAXOS_CLIENTS_MAX;
-	paxos_answer_lost(r, fx, 2, &winner);
+	paxos_answer_lost(r, fx, 2, true, winner.condition);
 	KUNIT_EXPECT_EQ(test, fx->answer[1].why, PAXOS_WHY_LOST);
 }
 
@@ -440,6 +491,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_retry_of_a_winner_wins),
 	KUNIT_CASE(a_loss_answers_only_the_same_condition),
 	KUNIT_CASE(a_client_that_names_a_later_slot_may_still_win),
+	KUNIT_CASE(a_lagging_node_reports_the_current_last_value),
+	KUNIT_CASE(a_retry_is_not_answered_from_the_slot_of_an_earlier_attempt),
+	KUNIT_CASE(a_rival_that_waits_for_an_attempt_can_be_withdrawn),
 	KUNIT_CASE(a_forgotten_winner_is_not_told_that_it_lost),
 	KUNIT_CASE(the_upgrade_keeps_the_last_value),
 	KUNIT_CASE(the_upgrade_waits_for_undecided_values),

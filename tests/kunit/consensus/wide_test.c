@@ -336,6 +336,7 @@ static void a_wide_ring_keeps_no_more_old_values(struct kunit *test)
 	lab_skip_in_guest(test);
 	widen(lab);
 	saturate(lab, A, 0, 1, 5);
+	lab_tick(lab, B, 1);
 	KUNIT_EXPECT_NULL(test, paxos_slot_at(r, r->delivered - PAXOS_SLOTS));
 	KUNIT_EXPECT_NOT_NULL(test, paxos_slot_at(r, r->delivered - PAXOS_SLOTS + 1));
 }

@@ -17,7 +17,7 @@ headers := $(filter-out linux/types.h,$(sort $(shell sed -n 's/^\#include <\(.*\
 empty_headers := $(headers:%=build/include/%)
 kernel := -D_GNU_SOURCE -D_PAXOS_TRACE_H -D_PAXOS_COMPAT_H -include kernel.h -Ibuild/include
 
-disk := archive journal log marks recovery replay sizing stream super tables updates
+disk := archive journal log marks recovery replay sizing stream super tables updates values
 objects := $(disk:%=build/disk_%.o) $(patsubst %.c,build/%.o,$(wildcard *.c))
 shared := $(call core_objects,$(KUNIT)/build/core) \
 	$(KUNIT)/build/fixture.o $(KUNIT)/build/archive.o $(KUNIT)/build/main.o

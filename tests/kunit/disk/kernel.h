@@ -140,6 +140,7 @@ extern u64 disk_now_us;
 #define round_down(a, b)		((a) & ~((__typeof__(a))(b) - 1))
 #define div_u64(a, b)			((u64)(a) / (b))
 #define div64_u64(a, b)			((u64)(a) / (b))
+#define hweight64(word)			__builtin_popcountll(word)
 #define BITS_TO_LONGS(bits)		(((bits) + 63) / 64)
 #define BUILD_BUG_ON(condition)		_Static_assert(!(condition), #condition)
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Memory: the journal allocates on demand, survives failed allocations, and frees idle memory. */
+#include "../../../kmod/core/trimming/rules.h"
 #include "../../../kmod/pins.h"
 #include "disk.h"
 
@@ -183,6 +184,87 @@ static void a_grown_log_keeps_its_slots_and_holds_more(struct kunit *test)
 	}
 }
 
+static u64 in_memory(struct lab *lab)
+{
+	struct paxos_chosen chosen;
+	u64 count = 0, slot;
+
+	for (slot = 1; slot <= bulk.sent; slot++) {
+		count += !paxos_log_read(disks[A].log, slot, false, &chosen) ||
+			 paxos_slot_at(lab->node[A].replica, slot);
+		paxos_buf_put(chosen.entry.value.buf);
+	}
+	return count;
+}
+
+static void large_values_leave_the_memory_sooner(struct kunit *test)
+{
+	struct lab *lab = bulk_start(test, 1, PAXOS_VALUE_MAX);
+	const u64 fit = PAXOS_MEMORY_BYTES / PAXOS_VALUE_MAX;
+	long buffers = test_bufs();
+
+	while (bulk.sent < 2 * fit)
+		bulk_write(lab, 4, true);
+	voter_chosen(lab, bulk.ballot, bulk.sent);
+	voter_tick(lab, 100);
+	paxos_log_evict(disks[A].log);
+	KUNIT_EXPECT_EQ(test, in_memory(lab), fit);
+	/* An old ACCEPT must not find the slot free. */
+	say_accept(lab, B, A, bulk.ballot, 1, "other", 0);
+	KUNIT_EXPECT_EQ(test, lab->node[A].batch->records, 0);
+	bulk_expect(lab, 1, bulk.sent);
+	bulk_trim(lab);
+	paxos_log_evict(disks[A].log);
+	voter_tick(lab, 100);
+	KUNIT_EXPECT_EQ(test, in_memory(lab), fit);
+	voter_tick(lab, 1000);
+	KUNIT_EXPECT_EQ(test, in_memory(lab), 0);
+	KUNIT_EXPECT_LT(test, test_bufs(), buffers + 4);
+}
+
+/* Deliver slots through @last.  Every third one is a value, and the others are not. */
+static void deliver_mixed(struct paxos_log *log, u64 last)
+{
+	static const u8 types[] = { PAXOS_ENTRY_VALUE, PAXOS_ENTRY_NOOP, PAXOS_ENTRY_CONFIG };
+	struct paxos_chosen chosen = {};
+
+	for (chosen.slot = paxos_log_delivered(log) + 1; chosen.slot <= last; chosen.slot++) {
+		chosen.type = types[chosen.slot % 3];
+		paxos_log_deliver(log, &chosen, 1);
+	}
+}
+
+static void expect_newest(struct kunit *test, u64 retain, u64 trim, u64 values, u64 oldest)
+{
+	static struct paxos_trimming_input in;
+
+	in.retain = retain;
+	in.trim = trim;
+	paxos_log_describe(disks[A].log, &in);
+	KUNIT_EXPECT_EQ(test, in.values, values);
+	KUNIT_EXPECT_EQ(test, in.oldest_value, oldest);
+}
+
+static void the_newest_values_are_counted_across_the_end_of_the_bitmap(struct kunit *test)
+{
+	struct paxos_log *log;
+	u64 base;
+
+	lab_start(test, 3, paxos_bit(A));
+	log = disks[A].log;
+	base = (paxos_journal_slots(disks[A].journal) - 400) / 3 * 3;
+	expect_newest(test, 100, 0, 0, 1);
+	paxos_log_skip(log, base);
+	deliver_mixed(log, base + 200);
+	expect_newest(test, 100, base, 66, base + 3);
+	deliver_mixed(log, base + 900);
+	expect_newest(test, 100, base, 100, base + 603);
+	expect_newest(test, 1000, base, 300, base + 3);
+	expect_newest(test, 1000, base + 450, 150, base + 453);
+	expect_newest(test, 1, base + 450, 1, base + 900);
+	expect_newest(test, 1, base + 900, 0, base + 901);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(failed_allocations_are_retried),
 	KUNIT_CASE(a_log_is_created_whole_or_not_at_all),
@@ -191,6 +273,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(storage_takes_no_reserves_in_advance),
 	KUNIT_CASE(low_memory_refuses_only_disk_reads),
 	KUNIT_CASE(a_grown_log_keeps_its_slots_and_holds_more),
+	KUNIT_CASE(large_values_leave_the_memory_sooner),
+	KUNIT_CASE(the_newest_values_are_counted_across_the_end_of_the_bitmap),
 	{}
 };
 

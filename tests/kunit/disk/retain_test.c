@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The rules of automatic trimming, in kmod/core/trimming/rules.c. */
+#include "../trimming/even.h"
 #include "disk.h"
 
 static struct paxos_trimming rules;
@@ -9,6 +10,8 @@ static u64 now_us;
 /* End the last step, and return the slot of the next; 0: there is none. */
 static u64 next_step(void)
 {
+	if (!in->capacity)
+		describe_even_log(in);
 	paxos_trimming_end(&rules, PAXOS_TRIMMING_DONE, now_us);
 	return paxos_trimming_next(&rules, now_us) ? rules.step.through : 0;
 }
@@ -29,17 +32,15 @@ static void new_group(void)
 }
 
 /* Take the view and the journal of node A. */
-static void look(struct lab *lab)
+static void look(struct lab *lab, u64 retain)
 {
 	static struct paxos_view view;
 
 	new_group();
 	paxos_replica_view(lab->node[A].replica, &view);
 	paxos_trimming_view(in, &view);
-	in->fullness = paxos_journal_fullness(disks[A].journal);
-	in->trim_due = paxos_journal_trim_due(disks[A].journal);
-	in->low = paxos_journal_low(disks[A].journal);
-	in->kept_table = paxos_log_kept_table(disks[A].log, paxos_trimming_half(in));
+	in->retain = retain;
+	paxos_log_describe(disks[A].log, in);
 }
 
 /* Eight slots are chosen, and elections have filled the rest. */
@@ -57,13 +58,15 @@ static struct lab *fill(struct kunit *test)
 	return lab;
 }
 
-static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *test)
+static void a_low_journal_is_trimmed_only_for_a_new_value(struct kunit *test)
 {
 	struct lab *lab = fill(test);
 	u64 through;
 
-	look(lab);
-	KUNIT_EXPECT_GE(test, in->last_value, 1);
+	look(lab, 1000);
+	KUNIT_EXPECT_EQ(test, in->values, 1);
+	KUNIT_EXPECT_EQ(test, next_step(), 0);
+	in->value_waits = true;
 	through = next_step();
 	KUNIT_ASSERT_TRUE(test, through);
 	KUNIT_ASSERT_TRUE(test, paxos_journal_trim_worthwhile(disks[A].journal, through,
@@ -83,33 +86,20 @@ static void a_trim_for_space_ends_at_a_kept_table_near_the_middle(struct kunit *
 	kept = paxos_log_kept_table(disks[A].log, U64_MAX);
 	while (bulk.sent < 2 * kept + 10)
 		bulk_write(lab, 1, true);
-	look(lab);
-	in->retain = 1000000;
+	look(lab, 1000000);
+	/* These entries are duplicates, so pretend that the log ends with a value. */
+	in->last_value = in->delivered;
 	KUNIT_EXPECT_EQ(test, next_step(), kept);
 }
 
 static void a_tie_breaker_with_a_low_journal_asks_for_everything(struct kunit *test)
 {
-	look(fill(test));
+	look(fill(test), 0);
 	in->saved = (struct paxos_saved) { .servers = 1, .slot = { 4 } };
 	KUNIT_ASSERT_FALSE(test, paxos_journal_trim_worthwhile(disks[A].journal, 4, false));
 	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 8);
 	in->saved.slot[0] = 8;
 	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 0);
-}
-
-static void retain_keeps_the_last_value_until_space_runs_out(struct kunit *test)
-{
-	new_group();
-	in->last_value = 2000;
-	KUNIT_EXPECT_EQ(test, next_step(), 1999);
-	in->trim = 1999;
-	KUNIT_EXPECT_EQ(test, next_step(), 0);
-	in->trim_due = true;
-	KUNIT_EXPECT_EQ(test, next_step(), 3500);
-	in->trim_due = false;
-	in->trim = 2000;
-	KUNIT_EXPECT_EQ(test, next_step(), 4000);
 }
 
 static void fall_behind(void)
@@ -298,7 +288,7 @@ static void the_second_copy_is_given_up_late_and_in_small_steps(struct kunit *te
 	KUNIT_EXPECT_EQ(test, next_step(), 0);
 	KUNIT_EXPECT_EQ(test, paxos_trimming_single_copy(in), 0);
 	use_eighths(7);
-	KUNIT_EXPECT_EQ(test, next_step(), 1501);
+	KUNIT_EXPECT_EQ(test, next_step(), 1500);
 	in->trim = 1501;
 	KUNIT_EXPECT_EQ(test, paxos_trimming_single_copy(in), 501);
 	in->peer[C].can_vote = true;
@@ -370,7 +360,7 @@ static void a_learner_gives_up_the_second_copy(struct kunit *test)
 	in->keep_copy = true;
 	in->voter = false;
 	use_eighths(7);
-	KUNIT_EXPECT_EQ(test, next_step(), 626);
+	KUNIT_EXPECT_EQ(test, next_step(), 625);
 	KUNIT_EXPECT_EQ(test, paxos_trimming_obstacle(in), PAXOS_OBSTACLE_NONE);
 }
 
@@ -449,6 +439,8 @@ static void a_raw_log_keeps_its_second_copy_too(struct kunit *test)
 	in->trim_requested = 0;
 	in->retain = 1000;
 	KUNIT_EXPECT_EQ(test, next_step(), 1500);
+	in->retain = 0;
+	in->trim_requested = 4000;
 	in->peer[in->peers++] = in->peer[B];
 	KUNIT_EXPECT_EQ(test, next_step(), 4000);
 	in->peer[3].never_leads = true;
@@ -458,6 +450,7 @@ static void a_raw_log_keeps_its_second_copy_too(struct kunit *test)
 static void a_half_full_tie_breaker_asks_for_a_save(struct kunit *test)
 {
 	new_tie_breaker(0, 100);
+	describe_even_log(in);
 	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 0);
 	use_eighths(4);
 	KUNIT_EXPECT_EQ(test, paxos_trimming_wanted(in), 2500);
@@ -499,7 +492,6 @@ static void after_trimming_everything_replay_begins_at_the_table(struct kunit *t
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_claim_that_barely_moves_causes_no_trim),
 	KUNIT_CASE(a_huge_retain_does_not_overflow),
-	KUNIT_CASE(retain_keeps_the_last_value_until_space_runs_out),
 	KUNIT_CASE(an_exclusive_group_ignores_a_trim_that_a_peer_requests),
 	KUNIT_CASE(an_exclusive_group_follows_its_checkpoints),
 	KUNIT_CASE(repeated_skips_approach_the_end_but_pass_no_claim),
@@ -524,7 +516,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_tie_breaker_with_a_low_journal_asks_for_everything),
 	KUNIT_CASE(claims_can_be_written_when_the_reserve_is_exhausted),
 	KUNIT_CASE(after_trimming_everything_replay_begins_at_the_table),
-	KUNIT_CASE(a_log_that_trims_itself_makes_room_in_a_low_journal),
+	KUNIT_CASE(a_low_journal_is_trimmed_only_for_a_new_value),
 	{}
 };
 

@@ -150,7 +150,7 @@ static void ask_room(struct lab *lab, u8 which)
 	paxos_log_offer_table(disks[which].log, paxos_replica_table(lab->node[which].replica),
 			      paxos_journal_position(journal));
 	paxos_journal_usage(journal, &usage);
-	paxos_trimming_effects(fx, &usage, false);
+	paxos_trimming_effects(fx, &usage, false, false);
 	fx->journal_renew_due = paxos_journal_renew_due(journal);
 }
 

@@ -4,6 +4,7 @@
  * that this project was founded on (rows 24 to 28; row 25 is in proposer_test.c).
  * Slot 1 is a no-op that sets the log format.
  */
+#include "../../../include/paxos/version.h"
 #include "../fixture.h"
 
 #define ALL(nodes)	(paxos_bit(nodes) - 1)
@@ -414,7 +415,7 @@ static void ask_barrier(struct lab *lab, u8 node)
 	lab_settle(lab);
 }
 
-/* Else the room that barriers take in a log without a value could never be trimmed away. */
+/* That slot gives the log its identity. */
 static void barriers_leave_an_empty_log_a_slot(struct kunit *test)
 {
 	struct lab *lab = alone(test);
@@ -424,7 +425,73 @@ static void barriers_leave_an_empty_log_a_slot(struct kunit *test)
 	for (i = 0; i < 3; i++)
 		ask_barrier(lab, A);
 	KUNIT_EXPECT_EQ(test, r->commit, 1ull);
-	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 1ull);
+	KUNIT_EXPECT_EQ(test, paxos_ballot_round(r->acceptor.promised.value), 1ull);
+}
+
+/* Three nodes have chosen slots 1 and 2. */
+static struct lab *quiet_log(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, ALL(3));
+
+	lab_propose(lab, A, "x", 1);
+	lab_live(lab, 2000);
+	return lab;
+}
+
+static void a_barrier_in_a_quiet_log_writes_nothing(struct kunit *test)
+{
+	struct lab *lab = quiet_log(test);
+	u64 batch = lab->node[C].fx->batch->sequence;
+
+	lab->hangs = ALL(3);
+	lab->cut[A] = paxos_bit(C);
+	ask_barrier(lab, C);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 9)->slot, 2ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].fx->batch->sequence, batch);
+	KUNIT_EXPECT_FALSE(test, lab->node[C].fx->batch->urgent);
+}
+
+/* A and B choose y, and A fails before it announces that. */
+static void a_barrier_completes_a_slot_whose_proposer_has_failed(struct kunit *test)
+{
+	struct lab *lab = quiet_log(test);
+
+	lab->cut[A] = paxos_bit(C);
+	lab_propose(lab, A, "y", 2);
+	lab_write(lab, A);
+	lab_deliver(lab, A, B, PAXOS_PREPARE);
+	lab_write(lab, B);
+	lab_deliver(lab, B, A, PAXOS_PROMISE);
+	KUNIT_ASSERT_TRUE(test, lab_deliver(lab, A, B, PAXOS_ACCEPT));
+	lab->cut[A] = ~0u;
+	ask_barrier(lab, C);
+	KUNIT_EXPECT_EQ(test, chosen(lab, C), 0);
+	lab_live(lab, 600);
+	KUNIT_EXPECT_STREQ(test, log_text(lab, C, lab_answer(lab, C, 9)->slot), "y");
+}
+
+static void a_reply_counts_only_for_earlier_barriers(struct kunit *test)
+{
+	struct lab *lab = quiet_log(test);
+
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 8 });
+	KUNIT_ASSERT_TRUE(test, lab_deliver(lab, C, A, PAXOS_READ));
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 9 });
+	KUNIT_ASSERT_TRUE(test, lab_deliver(lab, A, C, PAXOS_READ_ACK));
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 8)->slot, 2ull);
+	KUNIT_EXPECT_EQ(test, chosen(lab, C), 1);
+}
+
+static void peers_that_do_not_know_read_get_a_round(struct kunit *test)
+{
+	struct lab *lab = test->priv;
+
+	lab->version = PAXOS_VERSION_CODE_OF(0, 8, 0);
+	basic(test, 3, paxos_bit(A));
+	say_learnt(lab, B, A, ballot_of(1, B), 1, "x");
+	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 9 });
+	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_READ), 0);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_CANDIDATE);
 }
 
 /* All but full: what is chosen is written down if there is nothing else to trim to. */
@@ -618,6 +685,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_barrier_needs_a_round_begun_after_it),
 	KUNIT_CASE(a_barrier_is_not_starved),
 	KUNIT_CASE(barriers_leave_an_empty_log_a_slot),
+	KUNIT_CASE(a_barrier_in_a_quiet_log_writes_nothing),
+	KUNIT_CASE(a_barrier_completes_a_slot_whose_proposer_has_failed),
+	KUNIT_CASE(a_reply_counts_only_for_earlier_barriers),
+	KUNIT_CASE(peers_that_do_not_know_read_get_a_round),
 	KUNIT_CASE(a_trim_finds_a_slot_where_room_is_low),
 	KUNIT_CASE(a_gap_is_filled_if_the_peer_that_is_ahead_falls_silent),
 	KUNIT_CASE(a_gap_below_the_last_slot_of_the_ring_is_filled),

@@ -57,14 +57,14 @@ static void only_an_exclusive_group_has_rations_and_uses_the_reserve(struct kuni
 	};
 	static struct paxos_effects fx;
 
-	paxos_trimming_effects(&fx, &usage, false);
+	paxos_trimming_effects(&fx, &usage, false, false);
 	KUNIT_EXPECT_EQ(test, fx.journal_rations, 0);
 	KUNIT_EXPECT_TRUE(test, fx.journal_filling && fx.journal_full);
-	paxos_trimming_effects(&fx, &usage, true);
+	paxos_trimming_effects(&fx, &usage, true, false);
 	KUNIT_EXPECT_GT(test, fx.journal_rations, 0);
 	KUNIT_EXPECT_FALSE(test, fx.journal_filling || fx.journal_full);
 	usage.low = true;
-	paxos_trimming_effects(&fx, &usage, true);
+	paxos_trimming_effects(&fx, &usage, true, false);
 	KUNIT_EXPECT_TRUE(test, fx.journal_filling && fx.journal_full);
 }
 

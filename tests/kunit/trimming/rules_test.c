@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The rules of automatic trimming, at their exact bounds.  disk/retain_test.c runs whole nodes. */
-#include "../../../kmod/core/trimming/rules.h"
-#include "../fixture.h"
+#include "even.h"
 
 #define ELECTION_MS	500u
 #define MANY		1000000u	/* a value of retain that no log here reaches */
@@ -12,10 +11,9 @@
 #define BEHIND		.state = PAXOS_STATE_SNAPSHOT_NEEDED, .commit = 100, .snapshot = 400
 
 #define SERVER(slot)	{ .member = true, .voter = true, .heard = true, .durable = (slot) }
+#define PEERS(a, b)	.peers = 3, .peer = { SERVER(a), SERVER(b) }
 /* The third voter, with two servers whose logs end at @a and @b. */
-#define TIE_BREAKER(a, b) \
-	.never_leads = true, .voter = true, .voters = 3, .peers = 3, \
-	.peer = { SERVER(a), SERVER(b) }
+#define TIE_BREAKER(a, b) .never_leads = true, .voter = true, .voters = 3, PEERS(a, b)
 /* The applications of those servers have saved these slots. */
 #define SAVED(a, b)	.saved = { .serving = 3, .servers = 2, .slot = { a, b } }
 
@@ -32,6 +30,8 @@ static void start(const struct paxos_trimming_input *in)
 	memset(&trimming, 0, sizeof(trimming));
 	trimming.in = *in;
 	trimming.in.claim = in->claim ?: PAXOS_UNBOUNDED;
+	trimming.in.last_value = in->last_value ?: in->delivered;
+	describe_even_log(&trimming.in);
 	trimming.in.heartbeat_ms = 50;
 	trimming.in.election_ms = ELECTION_MS;
 }
@@ -87,7 +87,9 @@ static void retain_waits_for_a_surplus_that_is_worth_a_table(struct kunit *test)
 		{ "1024 slots", 1024, { LOG, .retain = 576 } },
 		{ "less than an eighth", 0, { .delivered = 17999, .retain = 16000 } },
 		{ "an eighth", 2000, { .delivered = 18000, .retain = 16000 } },
-		{ "the last value stays", 1099, { LOG, .retain = 10, .last_value = 1100 } },
+		{ "no-ops do not count", 1090, { LOG, .retain = 10, .last_value = 1100 } },
+		{ "a member lacks slots", 1030, { LOG, .retain = 10, PEERS(1030, 1600) } },
+		{ "it lacks nearly all", 0, { LOG, .retain = 10, PEERS(1023, 1600) } },
 	};
 
 	check(test, trim, rows, ARRAY_SIZE(rows));
@@ -109,6 +111,11 @@ static void a_journal_that_needs_space_trims_about_half(struct kunit *test)
 		{ "a request that would fail", 800,
 		  { LOG, SCARCE, .checkpoint = 300, .trim_requested = 299 } },
 		{ "an empty log", 0, { LOG, SCARCE, .trim = 1600, .checkpoint = 1700 } },
+		{ "the last slot that a member lacks", 200, { LOG, SCARCE, PEERS(200, 1600) } },
+		{ "a member that lacks more", 300, { LOG, SCARCE, PEERS(199, 300) } },
+		{ "the surplus of retain", 200, { LOG, .retain = 1400, .trim_due = true } },
+		{ "too small a surplus", 800, { LOG, .retain = 1401, .trim_due = true } },
+		{ "the previous trim frees space", 0, { LOG, SCARCE, .freeing = true } },
 		{ "low, with one durable slot", 101,
 		  { SCARCE, .low = true, .trim = 100, .durable = 101, .delivered = 900 } },
 		{ "low, with none", 0,
@@ -118,21 +125,65 @@ static void a_journal_that_needs_space_trims_about_half(struct kunit *test)
 	check(test, trim, rows, ARRAY_SIZE(rows));
 }
 
+#define FULL		SCARCE, .fullness = 1000
+
+static void the_last_value_goes_only_if_a_newer_one_cannot_be_stored(struct kunit *test)
+{
+	static const struct row rows[] = {
+		{ "older ones go", 299, { LOG, FULL, .last_value = 300 } },
+		{ "they would free too little", 0, { LOG, FULL, .last_value = 200 } },
+		{ "the new one fits", 0, { LOG, FULL, .last_value = 200, .value_waits = true } },
+		{ "low", 0, { LOG, FULL, .last_value = 200, .low = true } },
+		{ "low, and a value waits", 800,
+		  { LOG, FULL, .last_value = 200, .low = true, .value_waits = true } },
+		{ "a corrupt record", 0, { LOG, FULL, .last_value = 200, .checkpoint = 200 } },
+		{ "a corrupt record, and a value waits", 800,
+		  { LOG, FULL, .last_value = 200, .checkpoint = 200, .value_waits = true } },
+	};
+
+	check(test, trim, rows, ARRAY_SIZE(rows));
+}
+
+static u64 lacks_space(const struct paxos_trimming_input *in)
+{
+	paxos_trimming_look(&trimming);
+	return trimming.lacks_space;
+}
+
+/* 1,500 values take 3,000 of 10,000 bytes, after a trim of earlier ones. */
+#define RESTARTED	LOG, .trim = 100, .capacity = 10000, .used = 3000, .value_bytes = 3000
+
+static void a_restarted_node_estimates_whether_retain_fits(struct kunit *test)
+{
+	static const struct row rows[] = {
+		{ "it fits", false,
+		  { RESTARTED, .trimmed_value = 100, .fullness = 300, .retain = 2800 } },
+		{ "it does not", true,
+		  { RESTARTED, .trimmed_value = 100, .fullness = 300, .retain = 3000 } },
+		{ "the largest setting", true,
+		  { RESTARTED, .trimmed_value = 100, .fullness = 300, .retain = ~0ull } },
+		{ "no value was trimmed", false, { RESTARTED, .fullness = 300, .retain = MANY } },
+		{ "too empty after a trim for space", false,
+		  { RESTARTED, .trimmed_value = 100, .fullness = 249, .retain = MANY } },
+	};
+
+	check(test, lacks_space, rows, ARRAY_SIZE(rows));
+}
+
 static void a_tie_breaker_gives_up_a_slow_server_only_if_it_must(struct kunit *test)
 {
 	static const struct row rows[] = {
-		{ "its snapshot frees enough", 201,
-		  { LOG, TIE_BREAKER(1600, 1600), SAVED(201, 900), .trim_due = true } },
-		{ "it frees too little", 800,
+		{ "its snapshot frees enough", 200,
 		  { LOG, TIE_BREAKER(1600, 1600), SAVED(200, 900), .trim_due = true } },
-		{ "its log is the second copy", 300,
-		  { LOG, TIE_BREAKER(300, 1600), SCARCE } },
-		{ "a low journal gives that up", 1600,
-		  { LOG, TIE_BREAKER(300, 1600), SCARCE, .low = true } },
-		{ "but not with single-copy = refuse", 300,
-		  { LOG, TIE_BREAKER(300, 1600), SCARCE, .low = true, .keep_copy = true } },
+		{ "it frees too little", 800,
+		  { LOG, TIE_BREAKER(1600, 1600), SAVED(199, 900), .trim_due = true } },
+		{ "its log is the second copy", 0, { LOG, TIE_BREAKER(100, 1600), SCARCE } },
+		{ "a low journal gives that up", 800,
+		  { LOG, TIE_BREAKER(100, 1600), SCARCE, .low = true } },
+		{ "but not with single-copy = refuse", 0,
+		  { LOG, TIE_BREAKER(100, 1600), SCARCE, .low = true, .keep_copy = true } },
 		{ "a node with an application is no tie-breaker", 800,
-		  { LOG, TIE_BREAKER(300, 1600), SCARCE, .saved.own = true } },
+		  { LOG, TIE_BREAKER(100, 1600), SCARCE, .saved.own = true } },
 	};
 
 	check(test, trim, rows, ARRAY_SIZE(rows));
@@ -147,6 +198,23 @@ static void a_skip_passes_only_missing_slots_and_no_claim(struct kunit *test)
 		{ "a claim before it", 0, { BEHIND, .retain = MANY, .claim = 399 } },
 		{ "no slot is missing", 0,
 		  { LOG, .state = PAXOS_STATE_SNAPSHOT_NEEDED, .snapshot = 1600, .retain = MANY } },
+	};
+
+	check(test, skip, rows, ARRAY_SIZE(rows));
+}
+
+/* It has 100 values, and its peers have 1,900 more slots. */
+#define HAS_VALUES	BEHIND, .delivered = 100, .others_commit = 2000, .capacity = 4000
+
+static void a_skip_discards_no_value_that_retain_still_keeps(struct kunit *test)
+{
+	static const struct row rows[] = {
+		{ "enough newer slots", 400, { HAS_VALUES, .retain = 1900 } },
+		{ "too few", 0, { HAS_VALUES, .retain = 1901, .others_used = 999 } },
+		{ "they need the space", 400, { HAS_VALUES, .retain = 1901, .others_used = 1000 } },
+		{ "its values are trimmed", 400, { HAS_VALUES, .retain = MANY, .trim = 100 } },
+		{ "trim --all covers them", 400, { HAS_VALUES, .retain = MANY, .trim_requested = 100 } },
+		{ "a tie-breaker", 400, { HAS_VALUES, .retain = MANY, .never_leads = true } },
 	};
 
 	check(test, skip, rows, ARRAY_SIZE(rows));
@@ -261,11 +329,11 @@ static void a_tie_breaker_asks_for_a_save_before_it_needs_one(struct kunit *test
 {
 	static const struct row rows[] = {
 		{ "less than half full", 0,
-		  { LOG, TIE_BREAKER(1600, 1600), SAVED(0, 200), .fullness = 499 } },
+		  { LOG, TIE_BREAKER(1600, 1600), SAVED(0, 199), .fullness = 499 } },
 		{ "too little is saved", 800,
-		  { LOG, TIE_BREAKER(1600, 1600), SAVED(0, 200), .fullness = 500 } },
+		  { LOG, TIE_BREAKER(1600, 1600), SAVED(0, 199), .fullness = 500 } },
 		{ "enough is saved for a trim", 0,
-		  { LOG, TIE_BREAKER(1600, 1600), SAVED(0, 201), .fullness = 500 } },
+		  { LOG, TIE_BREAKER(1600, 1600), SAVED(0, 200), .fullness = 500 } },
 		{ "second copies, and enough space", 0,
 		  { LOG, TIE_BREAKER(300, 1600), SAVED(0, 300), .fullness = 500 } },
 		{ "second copies, and little space", 800,
@@ -313,8 +381,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_requested_trim_stays_within_the_log_and_the_claims),
 	KUNIT_CASE(retain_waits_for_a_surplus_that_is_worth_a_table),
 	KUNIT_CASE(a_journal_that_needs_space_trims_about_half),
+	KUNIT_CASE(the_last_value_goes_only_if_a_newer_one_cannot_be_stored),
+	KUNIT_CASE(a_restarted_node_estimates_whether_retain_fits),
 	KUNIT_CASE(a_tie_breaker_gives_up_a_slow_server_only_if_it_must),
 	KUNIT_CASE(a_skip_passes_only_missing_slots_and_no_claim),
+	KUNIT_CASE(a_skip_discards_no_value_that_retain_still_keeps),
 	KUNIT_CASE(each_skip_halves_the_rest_until_there_is_a_pause),
 	KUNIT_CASE(only_catching_up_ends_a_series_of_skips),
 	KUNIT_CASE(a_skip_has_a_short_timeout_and_a_trim_the_longest),

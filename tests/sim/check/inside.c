@@ -16,6 +16,8 @@ const char *inside_busy(const struct node *node)
 		return "queue of who does not lead";
 	if (r->pending.waiting_head != r->pending.waiting_tail || r->pending.waiting_bytes)
 		return "waiting proposals";
+	if (r->conditions.count || r->conditions.attempts || r->conditions.attempt)
+		return "conditional proposals";
 	for (i = 0; i < paxos_own_max(r); i++)
 		if (paxos_own_at(r, i)->entry.type)
 			return "outstanding proposals";
@@ -58,6 +60,13 @@ void inside_set_pipeline(struct node *node, u32 slots, bool lasting)
 	node->replica->pipeline.confined = slots > PAXOS_WINDOW;
 	if (lasting)
 		node->replica->pipeline.goal = ~0u;
+}
+
+/* Make a node in mode basic run a round, although it has nothing to propose. */
+void inside_want_round(struct node *node)
+{
+	paxos_basic_want_round(node->replica);
+	node_run(node);
 }
 
 bool inside_on_detour(const struct node *node)

@@ -236,6 +236,11 @@ static void run_seed(struct sim *sim)
 {
 	u32 i;
 
+	if (sim->config.housekeeping) {
+		sim_push(sim, 0, HAPPENS_POLL, 0, 0);
+		housekeeping_run(sim);
+		return;
+	}
 	set_up(sim);
 	for (i = 0; i < sim->nodes; i++)
 		expect_quick_commit(sim->node[i]);

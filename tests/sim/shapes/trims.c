@@ -14,6 +14,8 @@
 static struct trims {
 	bool application;		/* the servers run one; otherwise the log is raw */
 	bool refuse;			/* single-copy = refuse */
+	u64 retain;			/* of a log without claims; 0: each node draws its own */
+	bool by_hand;			/* an operator has trimmed */
 	u32 tolerance;			/* without a fault */
 	u32 gave_up;			/* the tie-breakers that trimmed a necessary copy */
 	struct {
@@ -21,6 +23,8 @@ static struct trims {
 		u64 read_us;		/* its reader next moves the claim */
 		u64 room_us;		/* when its journal last had room */
 		u64 decided;		/* the highest slot that it has decided to trim */
+		u64 unblocked_us;	/* when retain last did not keep it from skipping */
+		u64 peak;		/* the most that its journal has held */
 	} of[NODES_MAX];
 } trims;
 
@@ -49,6 +53,10 @@ void trims_add(struct node *node)
 	struct sim *sim = node->sim;
 
 	kept->keep_copy = trims.refuse;
+	if (trims.retain) {
+		kept->retain = trims.retain * (sim_below(sim, 8) ? 1 : 6);
+		return;
+	}
 	kept->application = trims.application && !node->never_leads &&
 			    (!node->joins || sim_below(sim, 2));
 	kept->retain = is_tie_breaker(node) ? TIE_BREAKER_SLOTS : SERVER_SLOTS;
@@ -63,9 +71,21 @@ void trims_begin(struct sim *sim, u32 tolerance)
 
 	trims = (struct trims) { .tolerance = tolerance, .application = sim_below(sim, 2) };
 	trims.refuse = sim_below(sim, 2);
+	kept_no_new_values = false;
 	/* With a sole server this setting refuses every trim, unless it only fixes the leader. */
 	if (port_popcount(voters & shape_servers(sim)) == 1)
 		trims.refuse &= !trims.application && port_popcount(voters) != 2;
+	for (i = 0; i < sim->nodes; i++)
+		trims_add(sim->node[i]);
+}
+
+/* A raw log whose nodes keep @retain values, or six times as many. */
+void trims_begin_raw(struct sim *sim, u64 retain)
+{
+	u32 i;
+
+	trims = (struct trims) { .retain = retain };
+	kept_no_new_values = false;
 	for (i = 0; i < sim->nodes; i++)
 		trims_add(sim->node[i]);
 }
@@ -189,15 +209,45 @@ static void run_reader(struct node *node, const struct paxos_view *view)
 		kept->checkpoint = sim_between(sim, view->trim, view->delivered);
 }
 
+u64 trims_peak(const struct node *node)
+{
+	return trims.of[node->index].peak;
+}
+
+/* Only a trim by hand, without "--all", leaves the decision to skip to the operator. */
+static void run_operator(struct node *node, const struct paxos_view *view)
+{
+	__auto_type own = &trims.of[node->index];
+	struct sim *sim = node->sim;
+	u64 call;
+
+	if (paxos_trimming_obstacle(&node->trimmer.rules.in) != PAXOS_OBSTACLE_RETAIN)
+		own->unblocked_us = sim->now_us;
+	if (sim->now_us - own->unblocked_us < SECOND_US || !node_has_room(node, CALL_INSTALLED))
+		return;
+	if (!trims.by_hand)
+		sim_fail(sim, "skip: n%u waits for its operator, who has trimmed nothing", node->id);
+	own->unblocked_us = sim->now_us;
+	call = model_call(node, CALL_INSTALLED, 0);
+	model_call_at(sim, call)->slot = view->snapshot;
+	node->installing = view->snapshot;
+	sim_push(sim, SECOND_US / 2, HAPPENS_GIVE_UP, node->index, call);
+	node_take_call(node, call);
+}
+
 static void poll(struct node *node)
 {
 	struct trimmer *trimmer = &node->trimmer;
 	static struct paxos_view view;
 
 	trimmer_look(node, &view);
-	if (trimmer_ready(node) && paxos_trimming_next(&trimmer->rules, node_clock_us(node)))
+	trims.of[node->index].peak = port_max(trims_peak(node), node->disk.used);
+	if (trimmer_ready(node) && paxos_trimming_next(&trimmer->rules, node_clock_us(node))) {
 		check_step(node, &trimmer->rules.step);
+		kept_check_step(node, &view, is_tie_breaker(node));
+	}
 	trimmer_submit(node);
+	run_operator(node, &view);
 	if (trimmer->kept.application)
 		run_application(node, &view);
 	if (trimmer->kept.claim)
@@ -231,6 +281,7 @@ void trims_everything(struct node *node)
 
 	if (slot <= node->trimmed || !node_has_room(node, CALL_TRIM))
 		return;
+	trims.by_hand = true;
 	node->trimmer.kept.saved = port_max(node->trimmer.kept.saved, slot);
 	call = model_call(node, CALL_TRIM, 0);
 	model_call_at(node->sim, call)->slot = slot;
@@ -291,4 +342,6 @@ void trims_report(void)
 {
 	printf("# %llu trims of tie-breakers, of which %llu gave up a copy\n",
 	       (unsigned long long)checked, (unsigned long long)copies_given_up);
+	printf("# %llu trims for space passed a value that retain keeps\n",
+	       (unsigned long long)kept_displaced);
 }

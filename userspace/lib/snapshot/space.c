@@ -109,9 +109,8 @@ uint64_t space_surplus(const struct space *space, const char *name,
 	uint64_t bytes = slot_bytes(status), slots = status->delivered + 1 - status->first;
 	uint64_t kept = bytes ? (KEEP_BYTES + space->size) / bytes : slots, goal;
 
-	if (kept < status->retain)
-		kept = status->retain;
-	if (slots <= kept)
+	/* The node then trims the surplus by itself, up to the claim. */
+	if (status->retain || slots <= kept)
 		return 0;
 	goal = status->delivered - kept;
 	goal = goal < saved ? goal : saved;

@@ -148,7 +148,7 @@ const struct option_row group_settings[SETTINGS_MAX] = {
 	  AS(parse_gid, gid), SHOW("gid", show_gid), RUNNING(gid) },
 	{ "gid-snapshots", NULL, "also let it trim and install snapshots",
 	  AS_FLAG(gid_snapshots), SHOW("gid_snapshots", show_flag), RUNNING(gid_snapshots) },
-	{ "retain", "SLOTS|off", "keep this many slots, and trim older ones", RELOADABLE,
+	{ "retain", "COUNT|off", "keep this many values, and trim older ones", RELOADABLE,
 	  AS(parse_retain, retain), .least = 1, SHOW("retain", show_number), RUNNING(retain) },
 	{ "key-file", "FILE", "encrypt with this key", .key = "key_file", RELOADABLE,
 	  AS(parse_key_file, key_file), SHOW("key_file", show_path) },

@@ -31,7 +31,6 @@
 #include "loop.h"
 #include "paxos/disk.h"
 
-#define DEFAULT_RING_SIZE (256u << 20)
 #define RELEASE_WAIT_MS 1000	/* a closed loop device detaches late if udev is probing it */
 #define RELEASE_POLL_MS 10
 #define SCAN_BYTES (64u << 10)
@@ -313,7 +312,7 @@ int backing_allocate(struct backing *file, uint64_t ring_size)
 		return fail(EXIT_REFUSED, "a journal must be smaller than %" PRIu64 " bytes",
 			    (uint64_t)PAXOS_RING_LIMIT);
 	if (!ring_size)
-		ring_size = file->size < PAXOS_DEVICE_MIN ? DEFAULT_RING_SIZE : PAXOS_RING_MIN;
+		ring_size = file->size < PAXOS_DEVICE_MIN ? BACKING_DEFAULT_RING : PAXOS_RING_MIN;
 	needed = PAXOS_RING_OFFSET + ring_size + PAXOS_RING_TAIL;
 	if (file->size < needed)
 		file->size = needed;

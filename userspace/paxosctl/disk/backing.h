@@ -48,6 +48,7 @@ struct backing {
 int backing_begin(struct backing *file, const char *path);
 /* Refuses a file that contains anything but zeroes. */
 int backing_check_blank(const struct backing *file);
+#define BACKING_DEFAULT_RING (256u << 20)	/* bytes, in a new file */
 /* Allocates the file, and grows it to hold a journal of @ring_size bytes (0: any). */
 int backing_allocate(struct backing *file, uint64_t ring_size);
 /* Allocates the bytes from @start up to @file->size.  A longer file keeps its length. */

@@ -6,7 +6,7 @@
 	{ "device", "DEV", "the journal's device or file (default: a file in /var/lib/paxos)",
 	  AS_TEXT(device) },
 	{ "size", "BYTES", "the size of a new journal", AS_SIZE(size, PAXOS_RING_MIN) },
-	{ "retain", "SLOTS", "keep this many slots of a raw log, and trim older ones",
+	{ "retain", "COUNT", "keep this many values of a raw log, and trim older ones",
 	  AS_NUMBER(retain, 1, INT64_MAX) },
 	{ "single-copy", "allow|refuse", "whether a full tie-breaker trims what servers lack",
 	  AS_TEXT(single_copy) },

@@ -14,9 +14,11 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "../cli/text.h"
+#include "../disk/backing.h"
 #include "../disk/durability.h"
 #include "../group/groups.h"
 #include "../group/keyrotate.h"
@@ -29,6 +31,7 @@
 #include "node.h"
 #include "../cli/step.h"
 #include "../config/unit.h"
+#include "../health/retain.h"
 #include "../health/wait.h"
 #include "../health/why.h"
 #include "host.h"
@@ -229,32 +232,56 @@ int host_keep_file(const struct host *host)
 }
 
 /* Formatting writes the whole journal, so a large device is not used in full unless asked. */
-static int default_size(const char *device, uint64_t *size)
+static int size_on_device(const char *device, uint64_t needed, uint64_t *size)
 {
 	uint64_t device_size;
-	struct stat status;
-	int fd, code;
+	int fd, code = device_open(device, &fd, &device_size);
 
-	if (stat(device, &status) || !S_ISBLK(status.st_mode))
-		return EXIT_DONE;
-	code = device_open(device, &fd, &device_size);
 	if (code)
 		return code;
 	close(fd);
-	*size = MIN(*size ?: DEVICE_JOURNAL_BYTES, layout_ring_size(device_size));
+	*size = MIN(MAX(*size ?: DEVICE_JOURNAL_BYTES, needed), layout_ring_size(device_size));
 	return EXIT_DONE;
 }
 
-/* Sets *@size for the new journal.  By default, that is the size of the sponsor's. */
+/* A file that cannot get the @needed bytes leaves half of the free space to other programs. */
+static void size_in_file(const char *file, uint64_t needed, uint64_t *size)
+{
+	uint64_t usual = *size ?: BACKING_DEFAULT_RING, available;
+	char *copy = must(strdup(file));
+	struct statvfs space;
+
+	if (needed > usual && !statvfs(dirname(copy), &space)) {
+		available = (uint64_t)space.f_bavail * space.f_frsize;
+		*size = needed <= available / 10 * 9 ? needed : MAX(usual, available >> 21 << 20);
+	}
+	free(copy);
+}
+
+/* @size is that of the sponsor's journal, or 0.  A file that the user has prepared keeps its size. */
+static int default_size(const struct ipc_group_add *add, uint64_t *size)
+{
+	struct stat status;
+	bool exists = !stat(add->device, &status);
+
+	if (exists && S_ISBLK(status.st_mode))
+		return size_on_device(add->device, retain_journal_size(add), size);
+	if (!exists || status.st_size < PAXOS_DEVICE_MIN)
+		size_in_file(add->device, retain_journal_size(add), size);
+	return EXIT_DONE;
+}
+
+/* Sets *@size for the new journal. */
 static int check_device(const struct host *host, bool overwrite, uint64_t *size)
 {
 	const char *device = host->conf.add.device;
-	int code;
+	int code = EXIT_DONE;
 
 	*size = host->size ?: le64toh(host->roster.answer.journal_size);
-	code = host->size ? EXIT_DONE : default_size(device, size);
-	if (!code && !strncmp(device, marker_directory(), strlen(marker_directory())))
+	if (!strncmp(device, marker_directory(), strlen(marker_directory())))
 		code = create_parent(device, 0755);
+	if (!code && !host->size)
+		code = default_size(&host->conf.add, size);
 	return code ?: format_check(device, *size, overwrite);
 }
 
@@ -267,6 +294,8 @@ static int format(struct host *host, const struct layout *layout, bool overwrite
 	code = format_disk(device, layout, size, overwrite);
 	if (!code && !device_label(device, &host->disk))
 		code = fail(EXIT_REFUSED, "cannot read %s back", device);
+	if (!code)
+		retain_warn_of_size(&host->conf.add, host->disk.ring_size, host->conf.path);
 	return code;
 }
 

@@ -97,7 +97,7 @@ static void print_conf(const struct conf *conf)
 	if (add->kernel)
 		printf("  kernel     %s\n", text_kernel(add->kernel));
 	if (add->retain)
-		printf("  retain     %" PRIu64 " slots\n", add->retain);
+		printf("  retain     %" PRIu64 " values\n", add->retain);
 	if (conf->line[SETTING(priority)])
 		printf("  priority   %u\n", add->priority);
 	if (conf->line[SETTING(never_lead)])

@@ -9,8 +9,10 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
+#include "../cli/node.h"
 #include "../cli/output.h"
 #include "../application/application.h"
 #include "copies.h"
@@ -108,6 +110,48 @@ int guard_discard(const struct queued *queued, uint64_t slot)
 	return run_guard(queued, &(struct guard) { .check = check_discard, .slot = slot });
 }
 
+/* An application gets a snapshot if it lacks slots, but the owner of any other claim loses them. */
+static const struct ipc_claim *ordinary_claim_below(const struct ipc_peer *peer, uint64_t slot)
+{
+	for (const struct ipc_claim *at = peer->claim; at < peer->claim + peer->claims; at++)
+		if (at->slot < slot && !paxos_is_application(at->name))
+			return at;
+	return NULL;
+}
+
+/* A member that lacks slots through @slot, and has claimed them or may have; NULL: none. */
+static const struct ipc_peer *claiming_member(const struct ipc_status *status, uint64_t slot)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->member && at->durable < slot &&
+		    (!at->reports || ordinary_claim_below(at, slot)))
+			return at;
+	return NULL;
+}
+
+/* A member that keeps up takes a moment to report that its newest slots are durable. */
+static int guard_members(const struct queued *queued, struct ipc_status *status, uint64_t slot)
+{
+	uint64_t end_us = now_us() + PATIENCE_MS * 1000ull;
+	const struct ipc_peer *peer;
+
+	while ((peer = claiming_member(status, slot)) && peer_is_up(peer) && now_us() < end_us &&
+	       !queued_is_over(queued)) {
+		usleep(POLL_MS * 1000);
+		int error = ipc_status(queued->ipc, queued->group, status);
+
+		if (error)
+			return ipc_fail(queued->ipc, error);
+	}
+	if (!peer)
+		return EXIT_DONE;
+	if (!peer->reports)
+		return fail(EXIT_REFUSED, "node %u lacks the slots after %" PRIu64 ", and may have claimed them, because it has not reported since this node started: bring it back or remove it, or discard them with --force",
+			    peer->node, peer->durable);
+	return fail(EXIT_REFUSED, "node %u lacks the slots after %" PRIu64 ", and its claim %s needs them: let it catch up, or discard them with --force",
+		    peer->node, peer->durable, ordinary_claim_below(peer, slot)->name);
+}
+
 int guard_trim(const struct queued *queued, uint64_t slot)
 {
 	int code = guard_discard(queued, slot);
@@ -121,10 +165,10 @@ int guard_trim(const struct queued *queued, uint64_t slot)
 		if (at->slot < slot)
 			return fail(EXIT_REFUSED, "claim %s keeps the slots after %" PRIu64 ": have its application save them and move the claim, or discard them with --force",
 				    at->name, at->slot);
-	if (copies_keeper(&status).own)
-		return fail(EXIT_REFUSED, "this tie-breaker keeps slots that too few servers have; see paxosctl status %s, or accept the risk with --force",
-			    queued->group);
-	return EXIT_DONE;
+	if (copies_keeper(&status).own && slot > status.copied)
+		return fail(EXIT_REFUSED, "this tie-breaker keeps the slots after %" PRIu64 ", which too few servers have; see paxosctl status %s, or accept the risk with --force",
+			    status.copied, queued->group);
+	return guard_members(queued, &status, MIN(slot, status.delivered));
 }
 
 int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot, bool force)

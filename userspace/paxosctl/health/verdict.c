@@ -15,6 +15,7 @@
 #include "../group/restart.h"
 #include "../application/table.h"
 #include "copies.h"
+#include "retain.h"
 #include "unfinished.h"
 #include "verdict.h"
 
@@ -175,6 +176,7 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 			address_print(old, address));
 	if (status->untrimmed)
 		fprintf(file, "; the journal is filling up and nothing trims the log");
+	retain_list_flaws(status, file);
 	if (status->single_copy)
 		fprintf(file, "; %s slots %" PRIu64 " to %" PRIu64,
 			status->voters < 5 ? "only one host has" : "too few hosts have",

@@ -100,6 +100,34 @@ static void add_peer(const struct node *node, const struct node *peer,
 	in->saved.slot[in->saved.servers++] = slot;
 }
 
+/* The lowest trim point that frees @bytes. */
+static uint64_t trim_point(const struct node *node, uint64_t bytes)
+{
+	uint64_t low = node->trim, high = node->delivered, end = group.log[low].end + bytes;
+
+	while (low < high) {
+		uint64_t middle = (low + high) / 2;
+
+		if (group.log[middle].end < end)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+static void count_values(const struct node *node, struct paxos_trimming_input *in)
+{
+	in->oldest_value = node->delivered + 1;
+	for (uint64_t slot = node->delivered; slot > node->trim && in->values < in->retain; slot--) {
+		if (!group.log[slot].value)
+			continue;
+		in->last_value = in->last_value ?: slot;
+		in->oldest_value = slot;
+		in->values++;
+	}
+}
+
 static void look(const struct node *node, struct paxos_trimming_input *in)
 {
 	uint64_t used = group.log[node->delivered].end - group.log[node->trim].end;
@@ -111,9 +139,13 @@ static void look(const struct node *node, struct paxos_trimming_input *in)
 		.voters = group.nodes, .voter = true,
 		.trim = node->trim, .commit = node->delivered, .durable = node->durable,
 		.delivered = node->delivered, .snapshot = node->snapshot,
+		.capacity = group.capacity, .used = used, .value_bytes = used,
 		.fullness = used * 1000 / group.capacity, .trim_due = used * 3 / 2 > group.capacity,
 		.claim = PAXOS_UNBOUNDED, .saved.own = find_claim(node, APPLICATION) >= 0,
 	};
+	in->least = trim_point(node, paxos_trimming_least_bytes(in));
+	in->ample = trim_point(node, paxos_trimming_ample_bytes(in));
+	count_values(node, in);
 	for (unsigned int i = 0; i < node->claims; i++)
 		in->claim = smaller(in->claim, node->claim[i].slot);
 	for (const struct node *peer = group.node; is_node(peer); peer++)
@@ -127,6 +159,7 @@ void node_trim_automatically(struct node *node)
 	const struct paxos_trimming_step *step = &node->trimming.step;
 
 	look(node, &node->trimming.in);
+	paxos_trimming_look(&node->trimming);
 	if (!paxos_trimming_next(&node->trimming, time_us))
 		return;
 	node_trim(node, step->skip ? step->through : smaller(step->through, node->durable));
