@@ -130,6 +130,7 @@ variants:
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
 	./sim-salvage --seeds 1..10 --without harm,twin,slowness
 	./sim-shapes --seeds 1..14
+	./sim-shapes --seeds 1..6 --with housekeeping
 	./sim-machine --seeds 1..30
 
 # The ranges of seeds continue those of "check".
@@ -150,6 +151,7 @@ lab:
 	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks
 	./sim-salvage --seeds 11..60 --without harm,twin,slowness
 	./sim-shapes --seeds 15..200
+	./sim-shapes --seeds 7..$(if $(LONG),400,60) --with housekeeping
 	./sim-machine --seeds 31..$(if $(LONG),1000,400)
 
 layers: $(call plain,$(REPLICA))

@@ -78,7 +78,8 @@ static void report_if_due(struct node *node, const struct paxos_view *view, u32 
 {
 	struct trimmer *trimmer = &node->trimmer;
 	struct paxos_node_report report = {
-		.trim = node->trimmed, .wanted = paxos_trimming_wanted(&trimmer->rules.in),
+		.trim = node->trimmed,
+		.wanted = port_max(paxos_trimming_wanted(&trimmer->rules.in), trimmer->requested),
 		.size = node->disk.ring.size, .used = node->disk.used,
 	};
 	u32 to = paxos_exchange_due(&trimmer->exchange, reporters, view, report.trim, report.wanted,

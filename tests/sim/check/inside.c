@@ -69,6 +69,19 @@ void inside_want_round(struct node *node)
 	node_run(node);
 }
 
+/* The bytes of the delivered values through @slot that the replica has in memory. */
+u64 inside_value_bytes(const struct node *node, u64 slot)
+{
+	const struct paxos_slot *at;
+	u64 bytes = 0, i;
+
+	for (i = 0; i < port_min(slot, PAXOS_WIDE_SLOTS); i++) {
+		at = paxos_slot_at(node->replica, slot - i);
+		bytes += at ? at->entry.value.length : 0;
+	}
+	return bytes;
+}
+
 bool inside_on_detour(const struct node *node)
 {
 	return node->replica->detour.active;

@@ -573,6 +573,7 @@ static bool answer_ordered(struct node *node, u64 number, const struct paxos_ans
 static void answer_value(struct node *node, u64 number, const struct paxos_answer *answer)
 {
 	struct sim *sim = node->sim;
+	const struct value *value = &sim->model.value[model_call_at(sim, number)->value - 1];
 
 	if (answer_verdict(node, number, answer) || answer_ordered(node, number, answer))
 		return;
@@ -588,12 +589,16 @@ static void answer_value(struct node *node, u64 number, const struct paxos_answe
 		break;
 	case PAXOS_OUTCOME_WITHDRAWN:
 		/* Another attempt by the same client may still be chosen. */
-		if (sim->model.value[model_call_at(sim, number)->value - 1].client)
+		if (value->client)
 			sim_fail(sim, "rule 11: call %llu of a client is reported as withdrawn",
 				 (ull)number);
 		model_end_call(sim, number, CALL_NEVER);
 		break;
 	case PAXOS_OUTCOME_FULL:
+		if (value->condition &&
+		    value->condition != model_slot(sim, node->delivered)->last_value + 1)
+			sim_fail(sim, "rule 15: call %llu has lost, but is refused for space",
+				 (ull)number);
 		model_end_call(sim, number, CALL_NEVER);
 		break;
 	case PAXOS_OUTCOME_REFUSED:

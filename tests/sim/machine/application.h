@@ -36,7 +36,7 @@ struct users {
 /* Of all runs. */
 struct totals {
 	u64 updates, overloads, syncs, saves, restores, failures;
-	u64 opens, strikes, trims, skips, recoveries;
+	u64 opens, strikes, trims, requests, skips, recoveries;
 };
 
 extern struct users users;

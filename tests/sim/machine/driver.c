@@ -69,7 +69,11 @@ static void update_view(struct driver *driver)
 	/* Unlike the fullness, this also holds for rings that are smaller than format allows. */
 	view->trim_due = paxos_ring_filling(ring, port_min(2 * node->disk.used, ring->size));
 	view->election_ms = node->election_ms;
+	view->requested = node->trimmer.requested;
 	view->member[0].node = node->id;
+	/* As await_trims() in kmod/engine/dispatch.c. */
+	if (sm_all_have_trimmed(view, view->requested))
+		node->trimmer.requested = 0;
 }
 
 static void trim_if_due(struct driver *driver)

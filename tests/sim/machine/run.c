@@ -15,6 +15,7 @@ static struct plan {
 	u32 strikes;			/* so many writers of checkpoints are still to fail */
 	struct driver *victim;		/* the next one of those */
 	u64 bytes;			/* of the updates that are still to be submitted */
+	u64 trim;			/* that was requested after the faults */
 } plan;
 
 static void configure(struct sim *sim)
@@ -146,11 +147,21 @@ static void submit(struct driver *driver, u32 count, u32 length)
 		plan.bytes -= port_min(plan.bytes, length);
 }
 
+/* "paxosctl trim", which any member accepts.  The request ends with its node. */
+static void request_trim(struct node *node, u64 slot)
+{
+	trace(node->sim, "n%u is asked to trim through slot %llu", node->id, slot);
+	node->trimmer.requested = port_max(node->trimmer.requested, slot);
+	totals.requests++;
+}
+
 static void act(struct sim *sim)
 {
 	struct driver *driver = &drivers.of[sim_below(sim, sim->nodes)];
 	u32 choice = sim_below(sim, 200), i;
 
+	if (choice == 199 && driver->link.life)
+		request_trim(driver->node, sim_below(sim, driver->node->delivered + 1));
 	if (!driver->sm) {
 		if (choice < 20)
 			started(driver);
@@ -253,7 +264,8 @@ static struct node *laggard(struct sim *sim, u32 *asked)
 			node = sim->node[i];
 	}
 	for_each_node(i, healthy_members(sim))
-		if (sim->node[i]->delivered != sim->model.top || sim->node[i]->lost)
+		if (sim->node[i]->delivered != sim->model.top || sim->node[i]->lost ||
+		    sim->node[i]->trimmed < plan.trim)
 			node = sim->node[i];
 	return node;
 }
@@ -342,6 +354,11 @@ static void run(struct sim *sim)
 		return;
 	sim->recovered_us = sim->now_us;
 	expect_rest(sim);
+	plan.trim = sim->model.top;
+	request_trim(sim->node[sim_one_of(sim, healthy_members(sim))], plan.trim);
+	if (!expect_progress(sim, "trim"))
+		return;
+	expect_rest(sim);
 	/* No state is left outside the logs, and those of the tie-breakers must suffice too. */
 	for_each_node(i, recover_members(sim))
 		user_open(&drivers.of[i]);
@@ -354,8 +371,8 @@ static void report(void)
 	       totals.opens, totals.updates, totals.overloads, totals.syncs, totals.saves);
 	printf("%llu interrupted writers, %llu restores, %llu failed callbacks, ", totals.strikes,
 	       totals.restores, totals.failures);
-	printf("%llu trims, %llu skips, %llu recoveries\n", totals.trims, totals.skips,
-	       totals.recoveries);
+	printf("%llu trims, %llu requests for one, %llu skips, %llu recoveries\n",
+	       totals.trims, totals.requests, totals.skips, totals.recoveries);
 }
 
 static const struct application machines = { configure, run, users_exit, report, NULL };

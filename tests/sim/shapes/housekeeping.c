@@ -17,9 +17,20 @@ static struct node *any_node(struct sim *sim)
 	return sim->node[sim_one_of(sim, recover_members(sim))];
 }
 
+static bool all_have_the_log(struct sim *sim)
+{
+	u32 i;
+
+	for_each_node(i, recover_members(sim))
+		if (sim->node[i]->delivered < sim->model.top)
+			return false;
+	return true;
+}
+
 /* Long enough for the commit index to be durable everywhere, and for the trims that follow. */
 static void settle(struct sim *sim)
 {
+	recover_run(sim, sim->now_us + 5 * SECOND_US, all_have_the_log);
 	recover_run(sim, sim->now_us + 3 * SECOND_US / 2, NULL);
 }
 
@@ -117,7 +128,12 @@ static void race(struct sim *sim)
 
 static void begin_quiet(struct sim *sim)
 {
+	u32 i;
+
 	settle(sim);
+	for_each_node(i, recover_members(sim))
+		if (inside_value_bytes(sim->node[i], sim->node[i]->delivered) > PAXOS_MEMORY_BYTES)
+			sim_fail(sim, "memory: n%u keeps too many bytes of values", i + 1);
 	kept_no_new_values = true;
 }
 
@@ -250,6 +266,15 @@ static void restart(struct sim *sim)
 	settle(sim);
 }
 
+/* A member misses many values, and one of the nodes that keep them restarts. */
+static void outage(struct sim *sim)
+{
+	if (!absent)
+		leave_or_return(sim);
+	burst(sim);
+	restart(sim);
+}
+
 /* An operator trims all that the running nodes have, with or without "--all". */
 static void trim_by_hand(struct sim *sim)
 {
@@ -265,6 +290,10 @@ static void trim_by_hand(struct sim *sim)
 			trims_everything(sim->node[i]);
 	}
 	await_answers(sim);
+	settle(sim);
+	recover_run(sim, sim->now_us + 2 * recover_election_us(sim), NULL);
+	if (inside_value_bytes(node, node->trimmed))
+		sim_fail(sim, "memory: n%u keeps trimmed values", node->id);
 }
 
 static void widen(struct sim *sim)
@@ -280,7 +309,7 @@ void housekeeping_run(struct sim *sim)
 {
 	static void (*const episodes[])(struct sim *) = {
 		one_value, single_values, burst, burst, race, reads_and_losers, join_and_leave,
-		elections, leave_or_return, leave_or_return, restart,
+		elections, leave_or_return, leave_or_return, restart, outage,
 	};
 	static const u32 retain[] = { 1, 100, 500, 1000, 3000, 1000000 };
 	u32 i;
@@ -290,6 +319,8 @@ void housekeeping_run(struct sim *sim)
 	sim->config.tie_breakers = false;
 	if (!sim_below(sim, 3))
 		sim->config.mode = PAXOS_MODE_BASIC;
+	for (i = 0; i < sim->nodes && sim->config.mode == PAXOS_MODE_BASIC; i++)
+		shape_set_never(sim->node[i], false);
 	trims_begin_raw(sim, retain[sim_below(sim, ARRAY_SIZE(retain))]);
 	faults_end(sim);
 	recover_run(sim, SECOND_US, NULL);
@@ -298,7 +329,7 @@ void housekeeping_run(struct sim *sim)
 		widen(sim);
 	for (i = 0; i < EPISODES; i++) {
 		trace(sim, "episode %u begins", i);
-		if (sim_below(sim, 30))
+		if (sim_below(sim, absent ? 5 : 30))
 			episodes[sim_below(sim, ARRAY_SIZE(episodes))](sim);
 		else
 			trim_by_hand(sim);

@@ -60,8 +60,11 @@ static void check_trim(struct node *node, const struct paxos_view *view, u64 slo
 	if (newer == retain && !member)
 		return;
 	kept_displaced++;
-	/* A tie-breaker postpones the trim for earlier values while it has their second copy. */
-	although = needless_loss(node, view, slot, tie_breaker && member);
+	/*
+	 * A tie-breaker postpones the trim for earlier values while it has their second copy.  To a
+	 * node that joins, all values are new.
+	 */
+	although = needless_loss(node, view, slot, (tie_breaker && member) || node->joins);
 	if (although && newer < retain)
 		sim_fail(node->sim, "kept: n%u trims the value in slot %llu, with %llu newer ones of %llu, although %s",
 			 node->id, (unsigned long long)slot, (unsigned long long)newer,
