@@ -70,8 +70,6 @@ remote_trim_stops_at_a_claim() {
 		first_is 3 41 && first_stays 2 21 && px 2 claim del kv app && first_is 2 41
 }
 
-fall_behind() { lose_contact 3 1 && values 1 3000 && sleep 2 && plug_in 3; }
-
 no_skip_without_retain() {
 	lose_contact 3 1 && values 1 1500 && px 1 trim kv 1400 --all && sleep 3 && plug_in 3 &&
 		is_state 3 snapshot-needed 'snapshot needed' && first_stays 3 41
@@ -122,6 +120,14 @@ ok "the kernel API reports the identity and ancestry after salvage" kernel_api_r
 
 catches_up() { px "$1" -t 10 wait kv chosen "$(chosen 1)" && is_well "$1"; } # node
 
+# retain would keep the slots for node 3, because the journals have space.
+peers_trim() {
+	local i slot=$(($(chosen 1) - 500))
+	for i in 1 2; do px $i trim kv $slot --force >/dev/null || return; done
+}
+
+fall_behind() { lose_contact 3 1 && values 1 3000 && peers_trim && sleep 2 && plug_in 3; }
+
 rejoins_and_votes() {
 	anew 3 && lead 1 && fall_behind && catches_up 3 && same_logs 3 &&
 		cut_off 2 && px 1 propose kv "with node 3" && plug_in 2 && catches_up 2
@@ -144,7 +150,7 @@ rejoins_under_load() {
 	local status first kept
 	fall_behind && cut_off 3 && touch /tmp/loading &&
 		at 3 tc qdisc add dev eth0 root netem delay 40ms || return
-	while [ -e /tmp/loading ]; do values 1 600 && sleep 0.1; done &
+	while [ -e /tmp/loading ]; do values 1 600 && peers_trim && sleep 0.1; done &
 	sleep 0.5 && plug_in 3 && catches_up 3 && comes_true 5 px 3 -t 2 propose kv "not skipped"
 	status=$?
 	rm /tmp/loading

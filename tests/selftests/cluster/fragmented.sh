@@ -18,10 +18,10 @@ kib_freed_by_stop() { # node
 values_take_their_size() {
 	local empty full
 	anew 3 && lead 1 && empty=$(kib_freed_by_stop 3) &&
-		numbered 250 32768 | px 1 -t 60 propose kv --lines >/dev/null &&
+		numbered 500 32768 | px 1 -t 60 propose kv --lines >/dev/null &&
 		full=$(kib_freed_by_stop 2) || return
-	echo "# a follower keeps $(((full - empty) / 250)) KiB for each value" | tee /tmp/kept
-	((full - empty > 250 * 28 && full - empty < 250 * 40))
+	echo "# a follower keeps $((full - empty)) KiB of values" | tee /tmp/kept
+	((full - empty > 128 * 28 && full - empty < 128 * 44))
 }
 
 # In a dump, the status of kv then does not fit after that of the first group.
@@ -70,7 +70,7 @@ jumbo_datagrams_are_sent() { # family
 }
 
 begin "long values"
-ok "a follower keeps a value of 32 KiB in less than 40 KiB" values_take_their_size
+ok "a follower keeps only the newest 4 MiB of values, with little waste" values_take_their_size
 cat /tmp/kept
 begin "no block of 32 KiB"
 ok "two groups start" start_two_groups
