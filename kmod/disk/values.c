@@ -69,7 +69,8 @@ static void drop_oldest(struct paxos_values *values)
 u64 paxos_values_newest(struct paxos_values *values, u64 first, u64 last, u64 wanted, u64 *oldest)
 {
 	/* In the last case, newer slots have taken the bits of trimmed ones. */
-	if (wanted != values->wanted || first >= values->to || last >= values->from + values->slots) {
+	if (wanted != values->wanted || first >= values->to ||
+	    last >= values->from + values->slots) {
 		values->wanted = wanted;
 		values->from = first;
 		values->to = first;

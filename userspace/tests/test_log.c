@@ -581,26 +581,6 @@ static void test_current_readers(void)
 	CASE("unless the node may lag", LEARN " --from 4 --local", 0, "", .log = "ab");
 	CASE("or is known to", LEARN " --from 4", 4, DOUBT("*"), .log = "ab", .error = EIO);
 
-	node.mode = PAXOS_MODE_BASIC;
-	node.disk_size = 16 << 20;
-	CASE("mode basic passes a barrier too", LEARN, 0, "a\n", .log = "a", .calls = "barrier ");
-	node.peer[0].voter = true;
-	node.peer[1].full = true;
-	node.peer[node.peers] = (struct ipc_peer) { .voter = true, .full = true };
-	CASE("also if a learner or a former voter is full", LEARN, 0, "a\n", .log = "a",
-	     .calls = "barrier ");
-	node.peer[0].full = true;
-	CASE("but not at the cost of a full voter", LEARN, 4, "a\n" DOUBT("a journal is full*"),
-	     .log = "a", .calls = "");
-	node.room = PAXOS_ROOM_FULL;
-	node.disk_used = 11 << 20;
-	CASE("unless its own full journal limits that", LEARN, 0, "a\n", .log = "a");
-	node.disk_used++;
-	CASE("it stops before the reserve", LEARN, 4, "a\n" DOUBT("a journal is full*"),
-	     .log = "a", .calls = "");
-	node.mode = PAXOS_MODE_MULTI;
-	CASE("where a leader's barrier needs no space", LEARN, 0, "a\n", .log = "a");
-
 	node.state = PAXOS_STATE_NO_QUORUM;
 	CASE("a node that has just started waits for its peers", LEARN, 0, "a\n", .log = "a",
 	     .change_ms = 900, .next_state = PAXOS_STATE_OK, .calls = "barrier ");

@@ -15,7 +15,7 @@
  * The reported slots are normally chosen soon, by the round that proposed in them.  If they are
  * not, the node runs a round of its own, which fills them and confirms the barrier (barrier.c).
  *
- * This file owns the fields of struct paxos_replies.  barrier.c calls it from the slow path of flush.
+ * This file owns struct paxos_replies.  barrier.c calls it from the slow path of flush.
  */
 #include "../../../include/paxos/version.h"
 #include "../state/state.h"
@@ -70,7 +70,7 @@ void paxos_on_read_ack(struct paxos_replica *r, const struct paxos_message *m, u
 	}
 }
 
-/* Confirm @b if the reports allow it.  A node that was refused as removed may not know its voters. */
+/* Confirm @b if the reports allow it.  A removed node may not know its voters. */
 void paxos_read_confirm(struct paxos_replica *r, struct paxos_barrier *b)
 {
 	if (b->confirmed || !r->delivered || r->admission.removed)

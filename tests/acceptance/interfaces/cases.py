@@ -38,7 +38,7 @@ class OnTmpfs(dict):
 class Successor(dict):
     """A result that comes with the warning that the replaced member's retain is unknown."""
     stderr = ('{"warning":{"message":"the group does not know the old member\'s retain, so this node gets '
-              'retain = 100000: if it had another, correct /tmp/three/made.conf, and reload the node"}}\n')
+              'retain = 500: if it had another, correct /tmp/three/made.conf, and reload the node"}}\n')
 
 
 class Needed(dict):
@@ -706,7 +706,7 @@ STORY = [
     "scratch-ext4 /srv",
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /tmp/one.img", 2, "keeps files in memory"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --device /srv/one.img --size 16M --for raw "
-        "--gid 1234 --retain 100000 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, ENROLLED),
+        "--gid 1234 --retain 500 --key-file /tmp/made.key --address 10.1.0.1:7470", 0, ENROLLED),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --force", 0, KeepsLog(ENROLLED, changed=False)),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --single-copy allow", 2, "single-copy differs"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --service app --single-copy x", 1, "single-copy"),
@@ -715,7 +715,7 @@ STORY = [
      5, "no unit app"),
     (1, "create /tmp/one/made.conf 10.1.0.1:7470 --tie-breaker 10.1.0.9", 1, "several listed hosts"),
     (2, "join /tmp/two/made.conf 10.1.0.1:7470 --device /srv/two.img --size 16M --for raw --gid 1234 "
-        "--retain 100000 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, ENROLLED),
+        "--retain 500 --key-file /tmp/made.key --address 10.1.0.2:7470 --learner", 0, ENROLLED),
     (3, "join /tmp/three/made.conf 10.1.0.1:7470", 5, "copy the group's key"),
     (3, "join /tmp/three/made.conf 10.1.0.1:7470 --device /srv/three.img --key-file /tmp/made.key "
         "--replace 2 --tie-breaker --force", 0, Successor(ENROLLED)),

@@ -344,7 +344,8 @@ static void a_retry_is_not_answered_from_the_slot_of_an_earlier_attempt(struct k
 static void a_rival_that_waits_for_an_attempt_can_be_withdrawn(struct kunit *test)
 {
 	struct lab *lab = lab_start_led(test);
-	u64 first = submit(lab, B, "a", after(0, CLIENT)), second = submit(lab, B, "b", after(0, 0));
+	u64 first = submit(lab, B, "a", after(0, CLIENT));
+	u64 second = submit(lab, B, "b", after(0, 0));
 	u64 third = submit(lab, B, "c", after(0, 0));
 
 	KUNIT_EXPECT_EQ(test, lab_drop(lab, B, A, PAXOS_FORWARD), 1);

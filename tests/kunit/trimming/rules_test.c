@@ -213,7 +213,7 @@ static void a_skip_discards_no_value_that_retain_still_keeps(struct kunit *test)
 		{ "too few", 0, { HAS_VALUES, .retain = 1901, .others_used = 999 } },
 		{ "they need the space", 400, { HAS_VALUES, .retain = 1901, .others_used = 1000 } },
 		{ "its values are trimmed", 400, { HAS_VALUES, .retain = MANY, .trim = 100 } },
-		{ "trim --all covers them", 400, { HAS_VALUES, .retain = MANY, .trim_requested = 100 } },
+		{ "trim --all", 400, { HAS_VALUES, .retain = MANY, .trim_requested = 100 } },
 		{ "a tie-breaker", 400, { HAS_VALUES, .retain = MANY, .never_leads = true } },
 	};
 

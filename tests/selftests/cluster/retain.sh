@@ -8,6 +8,7 @@ group_with() { new_group --size 16M "$@" && px 1 -t 20 wait kv ready && lead 1; 
 restart() { stop_node "$1" && on "$1" up "$(conf "$1")"; } # host
 count() { px "$1" learn kv --raw | grep -c "^$2"; } # host text
 slots_and_bytes() { sleep 1 && echo "$(chosen "$1") $(field "$1" used)"; } # host
+trimmed_past() { (($(field "$1" first) > $2)); } # host slot
 large_values() { long_lines "$1" | px 1 -t 60 propose kv --lines >/dev/null; } # count
 
 # repeat HOST COMMAND...: run it many times in one process, and print each distinct line once.
@@ -70,7 +71,7 @@ trim_spares_the_claim() {
 
 absent_member_loses_nothing() {
 	px 1 propose kv later && sleep 3 && on 3 up "$(conf 3)" && px 3 -t 20 wait kv ready &&
-		is 2500 count 3 value && comes_true 10 eval '(($(field 1 first) > 2000))' &&
+		is 2500 count 3 value && comes_true 10 trimmed_past 1 2000 &&
 		px 3 claim del kv indexer
 }
 

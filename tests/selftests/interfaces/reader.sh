@@ -68,16 +68,9 @@ sees_what_it_missed() {
 		is missed px 2 learn kv --tail 1 --raw
 }
 
-# Each barrier takes a block of the journal, and 1,800 would use up the reserve.
-polls_a_full_journal() { # mode
-	options="--mode $1" anew 3 && ! printf '%032000d\n' {1..999} | px 1 -b propose kv --lines >/tmp/slots || return
-	# Node 2 may lag behind the majority.  Without a barrier, learn fails instead of waiting for it.
-	[ "$1" != basic ] || px 2 -t 5 wait kv chosen "$(tail -n 1 /tmp/slots)" || return
-	is "$(tail -n 1 /tmp/slots)" eval 'px 2 learn kv --tail 1 | cut -d " " -f 1' || return
-	[ "$1" = basic ] || return 0
-	yes "learn kv --from $(($(chosen 2) + 1))" | head -n 1800 >/tmp/polls
-	refuses 4 "needs space in mode basic" px 2 -B /tmp/polls && is ok field 2 state && is full field 2 room &&
-		px 2 barrier kv && is "$(wc -l </tmp/slots)" eval "px 2 learn kv --raw | awk 'END { print NR }'"
+reads_a_full_journal() { # mode
+	options="--mode $1" anew 3 && ! printf '%032000d\n' {1..999} | px 1 -b propose kv --lines >/tmp/slots &&
+		is "$(tail -n 1 /tmp/slots)" eval 'px 2 learn kv --tail 1 | cut -d " " -f 1'
 }
 
 sync_needs_a_quorum() {
@@ -170,7 +163,7 @@ ok "entries have the log id that --log accepts" save_log_id
 ok "a follower and --log refuse a new log" refuses_a_new_log
 
 begin "a full journal"
-ok "it is readable" polls_a_full_journal multi
+ok "it is readable" reads_a_full_journal multi
 begin "a full journal in mode basic"
-ok "it is readable, and readers leave its reserve alone" polls_a_full_journal basic
+ok "it is readable too" reads_a_full_journal basic
 ok "the nodes stop" stop_cluster 3

@@ -68,7 +68,7 @@ many_peers() {
 	peer_add group=c node=9 address=127.0.0.1:7409 => ENOSPC limit of 64 peer addresses reached; ...
 	socket 1
 	until dump peer_get group=c => $(repeat 64 "group=c peer{ node=1%02d address=* voter=0 $silent \
-		member=0 $unheard given_address=* } ") ok
+		member=0 $unheard given_address=* durable=0 } ") ok
 	peer_del group=c node=101 => group=c node=101 ok
 	EOF
 }
@@ -92,7 +92,7 @@ lone_node() {
 	until status group=a => group=a status{ node=1 cluster=#16 incarnation=1 role=1 state=2 \
 		reason=bootstrap: ... 2 ballot=0 voters=2 voters_up=1 chosen=0 durable=0 delivered=0 \
 		first=1 device=disk disk_size=16777216 disk_used=* listen=127.0.0.1:7401 \
-		peer{ node=2 voter=1 $silent member=1 $unheard } mode=1 learn=1 voter=1 $replay \
+		peer{ node=2 voter=1 $silent member=1 $unheard durable=0 } mode=1 learn=1 voter=1 $replay \
 		state_ms=* room=1 gid=7 pending=0 retain=9999 gid_snapshots key=* other_key=* \
 		reason_code=1 tolerance=$((2 ** 32 - 2)) safe_to_stop=0 can_vote=0 $settings priority=5 \
 		pinned=0 slow_disk=0 never_lead=0 vmgenid=? stalled_ms=0 keep_copy=1 fullness=* \
@@ -175,7 +175,7 @@ two_voters() {
 		retransmitted=* priority=0 slow_disk=? first_address=127.0.0.1:7402 \
 		second_address=127.0.0.2:7402 first_up=1 second_up=0 never_lead=1 claims_ms=* trim=0 \
 		claim{ name=x* slot=$((slot_limit - 1)) } unclaimed{ name=redis $report running=1 } \
-		given_address=127.0.0.1:7402 mode=1 learn=1 disk_worked_ms=* } ... log_id=#16 ... ok
+		given_address=127.0.0.1:7402 mode=1 learn=1 disk_worked_ms=* durable=* } ... log_id=#16 ... ok
 	until status group=b => ... peer{ node=1 ... key=* other_key=* ... priority=5 ... } ... \
 		room=1 pending=0 key=* log_id=#16 claim{ name=x* slot=* } tolerance=0 ... never_lead=1 \
 		vmgenid=? unclaimed{ name=redis $report running=1 } ... profiles=#88 governs=0 window=256 } ok

@@ -65,7 +65,7 @@ static void one_value(struct sim *sim)
 
 	kept_no_new_values = false;
 	if (incident_call(node, number)->state != CALL_CHOSEN)
-		sim_fail(sim, "full: n%u refuses a value, although all nodes have retain", node->id);
+		sim_fail(sim, "full: n%u refuses a value, although all have retain", node->id);
 }
 
 static void single_values(struct sim *sim)
@@ -121,7 +121,7 @@ static void race(struct sim *sim)
 		slots += !!model_slot(sim, slot)->entry.condition;
 	if (model_slot(sim, sim->model.top)->count != count + 1 ||
 	    slots > port_popcount(recover_members(sim)))
-		sim_fail(sim, "waste: a race takes %u slots, or has no winner", slots);
+		sim_fail(sim, "waste: the rivals take %u slots, or none wins", slots);
 }
 
 /* ---- episodes without a new value ---- */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Checks rule 17 at each automatic step of a node with retain: a value is discarded only for newer
- * values.  It uses the model's log and the contents of the journals, and not the input of the rules.
+ * values.  It uses the model's log and the journals' contents, and not the input of the rules.
  */
 #include "trims.h"
 

@@ -226,7 +226,7 @@ static void run_operator(struct node *node, const struct paxos_view *view)
 	if (sim->now_us - own->unblocked_us < SECOND_US || !node_has_room(node, CALL_INSTALLED))
 		return;
 	if (!trims.by_hand)
-		sim_fail(sim, "skip: n%u waits for its operator, who has trimmed nothing", node->id);
+		sim_fail(sim, "skip: n%u waits, although nobody trimmed by hand", node->id);
 	own->unblocked_us = sim->now_us;
 	call = model_call(node, CALL_INSTALLED, 0);
 	model_call_at(sim, call)->slot = view->snapshot;

@@ -258,7 +258,7 @@ static void size_in_file(const char *file, uint64_t needed, uint64_t *size)
 	free(copy);
 }
 
-/* @size is that of the sponsor's journal, or 0.  A file that the user has prepared keeps its size. */
+/* @size is that of the sponsor's journal, or 0.  A prepared file keeps its size. */
 static int default_size(const struct ipc_group_add *add, uint64_t *size)
 {
 	struct stat status;

@@ -119,11 +119,14 @@ static const struct ipc_claim *ordinary_claim_below(const struct ipc_peer *peer,
 	return NULL;
 }
 
-/* A member that lacks slots through @slot, and has claimed them or may have; NULL: none. */
+/*
+ * A member that lacks slots through @slot, and has claimed them or may have; NULL: none.  One with
+ * another history will never fetch them.
+ */
 static const struct ipc_peer *claiming_member(const struct ipc_status *status, uint64_t slot)
 {
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		if (at->member && at->durable < slot &&
+		if (at->member && at->durable < slot && !peer_differs(at) &&
 		    (!at->reports || ordinary_claim_below(at, slot)))
 			return at;
 	return NULL;

@@ -71,8 +71,8 @@ void retain_list_flaws(const struct ipc_status *status, FILE *file)
 static void advise_size(json_t *list, const struct ipc_status *status)
 {
 	uint64_t bytes = status->disk_used / (status->retained ?: 1) + 1;
-	uint64_t size = size_for(status->retain,
-				 has_application(status) ? APPLICATION_FACTOR * bytes : bytes, bytes);
+	uint64_t factor = has_application(status) ? APPLICATION_FACTOR : 1;
+	uint64_t size = size_for(status->retain, factor * bytes, bytes);
 
 	if (size > status->disk_size && size < PAXOS_RING_LIMIT)
 		say(list, "to keep %" PRIu64 " values like the present ones: paxosctl resize %s --size %"

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "../../lib/journal.h"
 #include "barrier.h"
 #include "staleness.h"
 
@@ -14,7 +13,6 @@
 #define BRIEF_ELECTIONS 2
 #define BRIEF_MIN_MS 3000
 #define POLL_US 5000
-#define RESERVE_GAP (1u << 20)	/* bytes; a peer may be that much fuller than this node */
 
 #define NEEDS_SNAPSHOT "the log on this node is out of date: it needs a snapshot through slot %" \
 	PRIu64 " or later; see paxosctl status %s"
@@ -46,23 +44,6 @@ static bool cannot_confirm(const struct queued *queued)
 	return ipc_status(queued->ipc, queued->group, &status) || status.state != PAXOS_STATE_OK;
 }
 
-/*
- * In mode basic a barrier takes space in every voter's journal, and a node without its reserve
- * stops voting.  A peer's free space is unknown, so this node's own must bound what readers take.
- */
-static bool would_use_reserve(const struct ipc_status *status)
-{
-	bool peer_full = false;
-
-	if (status->mode != PAXOS_MODE_BASIC)
-		return false;
-	if (journal_full(status))
-		return status->disk_used + JOURNAL_RESERVE + RESERVE_GAP > status->disk_size;
-	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		peer_full |= at->voter && at->full;
-	return peer_full;
-}
-
 int staleness_confirm(struct ipc *ipc, const char *group, struct ipc_status *status,
 		      char doubt[QUEUED_PROBLEM_MAX])
 {
@@ -76,12 +57,9 @@ int staleness_confirm(struct ipc *ipc, const char *group, struct ipc_status *sta
 		error = ipc_status(ipc, group, status);
 	}
 	if (!error && status->state == PAXOS_STATE_OK) {
-		if (would_use_reserve(status))
-			strcpy(doubt, "a journal is full, and a barrier needs space in mode basic");
-		else if (barrier_pass(&queued, status, doubt))
-			error = ipc_status(ipc, group, status);
-		else
+		if (!barrier_pass(&queued, status, doubt))
 			return 0;
+		error = ipc_status(ipc, group, status);
 	}
 	if (!error && status->state != PAXOS_STATE_OK)
 		strcpy(doubt, health_of(status).text);

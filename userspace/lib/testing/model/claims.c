@@ -119,7 +119,8 @@ static uint64_t trim_point(const struct node *node, uint64_t bytes)
 static void count_values(const struct node *node, struct paxos_trimming_input *in)
 {
 	in->oldest_value = node->delivered + 1;
-	for (uint64_t slot = node->delivered; slot > node->trim && in->values < in->retain; slot--) {
+	for (uint64_t slot = node->delivered; slot > node->trim && in->values < in->retain;
+	     slot--) {
 		if (!group.log[slot].value)
 			continue;
 		in->last_value = in->last_value ?: slot;
