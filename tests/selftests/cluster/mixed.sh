@@ -47,6 +47,31 @@ finalizes() {
 		start_node 3 3 && px 3 -t 60 wait kv ready && agree
 }
 
+# Each host wins a condition, and the next one loses it, and reads the winner.
+take_turns() {
+	local host slot last
+	last=$(px 1 -b propose kv start) || return
+	for host in 1 2 3; do
+		slot=$(px $host -b propose kv "won $host" --after "$last") &&
+			refuses 7 "in slot $slot" px $((host % 3 + 1)) propose kv lost --after "$last" &&
+			is "won $host" px $(((host + 1) % 3 + 1)) learn kv --tail 1 --raw || return
+		last=$slot
+	done
+}
+
+keeps_slots_for_old_host() {
+	stop_node 1 && values 2 1500 && sleep 2 && start_node 1 3 && px 1 -t 20 wait kv ready &&
+		is 1500 eval 'px 1 learn kv --raw | grep -c ^value'
+}
+
+begin "mode basic with retain"
+options="--mode basic --retain 100"
+use previous 1 2 && use new 3
+ok "a group with one new host forms" eval 'format_disks 3 && start_cluster 3'
+ok "conditions and reads are current on each host" take_turns
+ok "they stay so when the new hosts are a majority" eval 'switch 2 new && take_turns'
+ok "the new hosts keep the slots that the old one misses" keeps_slots_for_old_host
+
 for option in "$default_security" --insecure; do
 	begin "two hosts of the previous release and a new one, ${option%% *}"
 	security=$option

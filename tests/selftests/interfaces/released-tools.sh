@@ -70,6 +70,7 @@ learn_needs_local() {
 	refuses 4 --local px "$1" learn kv && px "$1" learn kv --local | grep -q "half 1"
 }
 
+hears_its_peers() { px "$1" -t 20 wait kv safe-to-stop; }
 refuses_trim() { refuses 2 "claim reader" px "$1" trim kv 10; }
 trims_after_the_claim() { px "$1" claim set kv reader 10 && px "$1" trim kv 10; }
 
@@ -114,6 +115,7 @@ ok "each holds back half a line until it is finished" on_all_hosts holds_half_a_
 ok "all lose their links" on_all_hosts cut_off
 ok "each fails learn, and reads with --local" on_all_hosts learn_needs_local
 ok "the links return" on_all_hosts plug_in
+ok "each hears its peers" on_all_hosts hears_its_peers
 ok "each refuses a trim past the old claim" on_all_hosts refuses_trim
 ok "each trims once the claim has moved" on_all_hosts trims_after_the_claim
 ok "bench runs with --force" forces_bench 1

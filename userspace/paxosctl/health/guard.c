@@ -149,9 +149,9 @@ static int guard_members(const struct queued *queued, struct ipc_status *status,
 	if (!peer)
 		return EXIT_DONE;
 	if (!peer->reports)
-		return fail(EXIT_REFUSED, "node %u lacks the slots after %" PRIu64 ", and may have claimed them, because it has not reported since this node started: bring it back or remove it, or discard them with --force",
+		return fail(EXIT_REFUSED, "node %u may lack the slots after %" PRIu64 ", and may have claimed them, because it has not reported since this node started: bring it back or remove it, or discard them with --force",
 			    peer->node, peer->durable);
-	return fail(EXIT_REFUSED, "node %u lacks the slots after %" PRIu64 ", and its claim %s needs them: let it catch up, or discard them with --force",
+	return fail(EXIT_REFUSED, "node %u may lack the slots after %" PRIu64 ", and its claim %s needs them: let it catch up, or discard them with --force",
 		    peer->node, peer->durable, ordinary_claim_below(peer, slot)->name);
 }
 
