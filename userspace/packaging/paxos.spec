@@ -191,6 +191,7 @@ fi
 * Sat Jan 09 2027 paxos.ko maintainers <maintainers@paxos.example> - 0.9.0-1
 - retain counts values, keeps slots for absent members, and reports a small journal
 - trim refuses slots that an absent member may have claimed
+- libpaxos and Redis refuse a raw log that has values
 - Outdated conditional appends and reads in mode basic write nothing
 - Peers and modules older than 0.8.0 are refused: see older-versions.md
 

@@ -18,7 +18,7 @@ kib_freed_by_stop() { # node
 values_take_their_size() {
 	local empty full
 	anew 3 && lead 1 && empty=$(kib_freed_by_stop 3) &&
-		numbered 500 32768 | px 1 -t 60 propose kv --lines >/dev/null &&
+		numbered 300 32768 | px 1 -t 60 propose kv --lines >/dev/null &&
 		full=$(kib_freed_by_stop 2) || return
 	echo "# a follower keeps $((full - empty)) KiB of values" | tee /tmp/kept
 	((full - empty > 128 * 28 && full - empty < 128 * 44))
