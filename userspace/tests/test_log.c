@@ -582,6 +582,7 @@ static void test_current_readers(void)
 	CASE("or is known to", LEARN " --from 4", 4, DOUBT("*"), .log = "ab", .error = EIO);
 
 	node.state = PAXOS_STATE_NO_QUORUM;
+	node.peer[0].voter = true;
 	CASE("a node that has just started waits for its peers", LEARN, 0, "a\n", .log = "a",
 	     .change_ms = 900, .next_state = PAXOS_STATE_OK, .calls = "barrier ");
 	CASE("but only for an election timeout", LEARN, 4, "a\n" DOUBT("no-quorum"), .log = "a",
