@@ -174,7 +174,7 @@ void paxos_conditions_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (answered)
 		close_gaps(c);
 	c->next = 0;
-	if (c->attempt == r->table.last_value + 1)
+	if (c->attempt == r->table.last_value + 1 || paxos_pending_lacks_space(r, fx))
 		return;
 	for (i = 0; i < c->count && !c->next; i++)
 		c->next = may_win(r, &c->waiting[i]) ? i + 1 : 0;

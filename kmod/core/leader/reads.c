@@ -84,16 +84,20 @@ void paxos_read_confirm(struct paxos_replica *r, struct paxos_barrier *b)
 	b->round = paxos_promised(r);
 }
 
-/* The other voters that are in contact, and reply to READ. */
+/* The other voters that are in contact.  None if an old one is, because it may be needed. */
 static u32 responsive_voters(const struct paxos_replica *r)
 {
 	u32 voters = 0;
 	unsigned int i;
 
-	for (i = 0; i < r->members; i++)
-		if (paxos_in_contact(r, i) && r->peer[i].summary.version >= READ_VERSION)
-			voters |= paxos_bit(i);
-	return voters & r->voters & ~paxos_bit(r->self);
+	for (i = 0; i < r->members; i++) {
+		if (i == r->self || !(r->voters & paxos_bit(i)) || !paxos_in_contact(r, i))
+			continue;
+		if (r->peer[i].summary.version < READ_VERSION)
+			return 0;
+		voters |= paxos_bit(i);
+	}
+	return voters;
 }
 
 /*

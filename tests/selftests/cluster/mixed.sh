@@ -59,6 +59,10 @@ take_turns() {
 	done
 }
 
+reads_through_old_host() {
+	block 3 2 && px 3 propose kv around && px 3 -t 20 barrier kv && unblock 3 2
+}
+
 keeps_slots_for_old_host() {
 	stop_node 1 && values 2 1500 && sleep 2 && start_node 1 3 && px 1 -t 20 wait kv ready &&
 		is 1500 eval 'px 1 learn kv --raw | grep -c ^value'
@@ -70,6 +74,7 @@ use previous 1 2 && use new 3
 ok "a group with one new host forms" eval 'format_disks 3 && start_cluster 3'
 ok "conditions and reads are current on each host" take_turns
 ok "they stay so when the new hosts are a majority" eval 'switch 2 new && take_turns'
+ok "a new host reads while only the old one gets its packets" reads_through_old_host
 ok "the new hosts keep the slots that the old one misses" keeps_slots_for_old_host
 
 for option in "$default_security" --insecure; do
