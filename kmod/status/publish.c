@@ -59,7 +59,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 		paxos_retain_look(group);
 		paxos_diagnose_view(group, &published->view);
 		published->room = paxos_diagnose_room(group);
-		published->filling = paxos_trimming_filling(&group->retain.rules.in);
+		published->filling = paxos_trimming_filling(&group->retain.rules);
 		published->disk_idle = paxos_diagnose_disk_idle(group);
 		published->overwritten = group->disktest.error == -EMEDIUMTYPE;
 		published->trim_due = paxos_journal_uses(group->journal, 4);

@@ -11,7 +11,8 @@ part ci selftests 123 - "Configuration files, netlink, permissions, hostile inpu
 	checked_selftests FZPU "$interface_files hostile teardown"
 part ci protocol 156 - "Modes, leader transfer, membership, trimming, deduplication and streams." \
 	in_guest stock full 1500 \
-	"modes transfer members full trim sessions streams retries conditions retain history window" --virtual-time
+	"modes transfer members full trim sessions streams retries conditions retain history window" \
+	--virtual-time --file /sbin/mkfs.ext4:/bin/
 part ci timing 190 - "Delays, priority, memory pressure, learners, callbacks, barriers, costs and fairness." \
 	in_guest stock full 1500 "delay priority memory learner callbacks barrier reader costs fairness planned" --virtual-time
 # These flood a node, occupy the CPU or need a virtio disk, so they cannot run in virtual time.
@@ -34,7 +35,7 @@ part release selftests-long 380 - "Floods, tampering, terminal screens, 1,000 pr
 part release protocol-long 420 - "Bad links, MTUs, NAT, two networks, stale and hung disks, and salvage." \
 	in_guest stock "$(sized lab long)" 2400 \
 	"mtu modes full trim inspect rollback salvage stalls freezer strict admin links nat networks conditions retain history window" \
-	--virtual-time --file /usr/sbin/nft:/bin/
+	--virtual-time --file={/usr/sbin/nft,/sbin/mkfs.ext4}:/bin/
 part release stacks 60 - "Bonds, VLANs, VXLAN, extreme MTUs, a stateful firewall and fq." \
 	server_stacks
 part release reports 100 - "Members report their claims, and a tie-breaker trims by itself." report_tests

@@ -204,14 +204,16 @@ static void a_skip_passes_only_missing_slots_and_no_claim(struct kunit *test)
 }
 
 /* It has 100 values, and its peers have 1,900 more slots. */
-#define HAS_VALUES	BEHIND, .delivered = 100, .others_commit = 2000, .capacity = 4000
+#define HAS_VALUES	BEHIND, .delivered = 100, .others_commit = 2000
 
 static void a_skip_discards_no_value_that_retain_still_keeps(struct kunit *test)
 {
 	static const struct row rows[] = {
 		{ "enough newer slots", 400, { HAS_VALUES, .retain = 1900 } },
-		{ "too few", 0, { HAS_VALUES, .retain = 1901, .others_used = 999 } },
-		{ "they need the space", 400, { HAS_VALUES, .retain = 1901, .others_used = 1000 } },
+		{ "too few", 0, { HAS_VALUES, .retain = 1901 } },
+		{ "they need the space", 400, { HAS_VALUES, .retain = 1901, .others_filled = 1 } },
+		{ "or the slot index", 400,
+		  { BEHIND, .delivered = 100, .others_commit = 1000000, .retain = 4000000 } },
 		{ "its values are trimmed", 400, { HAS_VALUES, .retain = MANY, .trim = 100 } },
 		{ "trim --all", 400, { HAS_VALUES, .retain = MANY, .trim_requested = 100 } },
 		{ "a tie-breaker", 400, { HAS_VALUES, .retain = MANY, .never_leads = true } },
@@ -349,7 +351,10 @@ static void a_tie_breaker_asks_for_a_save_before_it_needs_one(struct kunit *test
 
 static u64 filling(const struct paxos_trimming_input *in)
 {
-	return paxos_trimming_filling(in);
+	struct paxos_trimming t = { .in = *in };
+
+	paxos_trimming_look(&t);
+	return paxos_trimming_filling(&t);
 }
 
 static void a_filling_journal_names_who_must_free_space(struct kunit *test)
@@ -358,6 +363,7 @@ static void a_filling_journal_names_who_must_free_space(struct kunit *test)
 		{ "below three quarters", PAXOS_FILLING_NONE, { LOG, .fullness = 749 } },
 		{ "nothing trims", PAXOS_FILLING_UNTRIMMED, { LOG, .fullness = 750 } },
 		{ "retain", PAXOS_FILLING_NONE, { LOG, SCARCE, .fullness = 750 } },
+		{ "it awaits a value", PAXOS_FILLING_UNTRIMMED, { LOG, SCARCE, .fullness = 1000 } },
 		{ "an exclusive group", PAXOS_FILLING_MANAGED,
 		  { LOG, .fullness = 750, .exclusive = true } },
 		{ "an ordinary claim", PAXOS_FILLING_UNTRIMMED,

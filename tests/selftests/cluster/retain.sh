@@ -54,6 +54,15 @@ reads_write_nothing() {
 		is 5 count 3 value && px 3 propose kv more && is more px 1 learn kv --tail 1 --raw
 }
 
+refusals_write_nothing() {
+	local slot before options="--mode basic"
+	stop_cluster 3 && anew 3 && ! large_values 1000 && sleep 2 || return
+	slot=$(px 1 -b propose kv late --after 0)
+	before=$(slots_and_bytes 1) && repeat 1 propose kv next --after "$slot" | grep journal &&
+		is "$before" slots_and_bytes 1
+}
+
+scratch-ext4 /tmp
 begin "a join in a wide log"
 ok "its no-ops displace no value" join_keeps_values
 begin "losers and reads"
@@ -61,6 +70,7 @@ ok "outdated conditions take no slot and no space" losers_take_nothing
 ok "a race takes at most one slot for each host" race_takes_a_slot_for_each_host
 ok "a loser gets status 7 on a full journal" losers_lose_on_a_full_journal
 ok "reads in mode basic write nothing, and are current" reads_write_nothing
+ok "neither do conditions that a full journal refuses" refusals_write_nothing
 
 trim_spares_the_claim() {
 	group_with --retain 100 && px 3 claim set kv indexer 0 && sleep 1 && stop_node 3 &&
@@ -108,16 +118,46 @@ shortage_is_reported() {
 		comes_true 10 is "$kept" field 1 retained
 }
 
-lower_retain_ends_the_report() {
-	sed -i "s/^retain.*/retain = $(field 1 retained)/" "$(conf 1)" && on 1 up --reload "$(conf 1)" &&
-		comes_true 10 on 1 status kv --strict
+advised() { on "$1" status kv | sed -n "s/.*$2 \([0-9M]*\).*/\1/p"; } # host text-before
+
+advice_ends_the_report() {
+	local i
+	sed -i "s/^retain.*/retain = $(advised 1 'set retain =')/" "$(conf 1)" &&
+		on 1 up --reload "$(conf 1)" && sed -i "s/^retain.*/retain = 600/" "$(conf 3)" &&
+		on 3 up --reload "$(conf 3)" && sleep 1 &&
+		on 3 resize "$(conf 3)" /tmp/larger.img --size "$(advised 3 'present ones.*--size')" &&
+		large_values 700 || return
+	for i in 1 2 3 4 5; do
+		large_values 150 && sleep 1 && is null field 1 retained && is null field 3 retained || return
+	done
+}
+
+larger_journal_skips() {
+	sed -i "s/^retain.*/retain = 5000/" "$(conf 3)" && stop_node 3 && large_values 500 &&
+		on 3 up "$(conf 3)" && is_well 3
 }
 
 begin "a journal that is too small for retain"
 ok "create warns, and so does the strict check before an absent member loses values" warns_before_the_loss
 ok "new values then displace them, and the member skips" dead_member_stops_nothing
 ok "status shows how many values remain, which does not prevent a restart" shortage_is_reported
-ok "that ends when retain is lowered to this number" lower_retain_ends_the_report
+ok "that ends for good with the advised retain, or the advised size" advice_ends_the_report
+ok "a member with a larger journal skips too" larger_journal_skips
+
+elect() { # pairs of transfers
+	yes $'leader transfer kv 2\nleader transfer kv 1' | head -n $((2 * $1)) | px 1 -B - >/dev/null
+}
+
+elections_are_reported() {
+	local slot
+	group_with --retain 1000 && large_values 140 && slot=$(px 1 -b propose kv last) || return
+	while px 1 status kv --strict; do elect 50 || return; done
+	refuses 0 "elections have filled" px 1 status kv && is 140 count 1 '.....' &&
+		px 2 propose kv next --after "$slot" && sleep 3 && (($(field 1 used) < 6 << 20))
+}
+
+begin "a quiet log with many elections"
+ok "the strict check fails before they exhaust the journal, and a value frees it" elections_are_reported
 
 tie_breaker_trims_copied_slots() {
 	group_with --tie-breaker 10.1.0.3 && values 1 100 && sleep 2 && stop_node 2 && values 1 50 &&

@@ -84,7 +84,7 @@ static void check_skip(struct node *node, u64 slot)
 		return;
 	for (i = 0; i < sim->nodes; i++)
 		if (i != node->index &&
-		    trims_peak(sim->node[i]) >= paxos_ring_capacity(&node->disk.ring) / 4)
+		    trims_peak(sim->node[i]) >= paxos_ring_capacity(&sim->node[i]->disk.ring) / 4)
 			return;
 	sim_fail(sim, "kept: n%u skips, and thereby discards the recent value in slot %llu",
 		 node->id, (unsigned long long)slot);

@@ -312,7 +312,7 @@ void trims_expect_reports(struct sim *sim)
 		    !paxos_trimming_single_copy(in))
 			sim_fail(sim, "copies: n%u gave up a copy without a report", i + 1);
 		if (sim->now_us - trims.of[i].room_us > FULL_MAX_US &&
-		    paxos_trimming_filling(in) == PAXOS_FILLING_NONE)
+		    paxos_trimming_filling(&sim->node[i]->trimmer.rules) == PAXOS_FILLING_NONE)
 			sim_fail(sim, "full: n%u stays full, and does not say why", i + 1);
 		if (paxos_trimming_obstacle(in) == PAXOS_OBSTACLE_SECOND_COPY &&
 		    sim->now_us - trims.of[i].room_us > FULL_MAX_US &&
@@ -332,7 +332,7 @@ void trims_expect_room(struct sim *sim, u64 since_us)
 		if (sim->now_us - port_max(trims.of[i].room_us, since_us) > FULL_MAX_US)
 			sim_fail(sim, "full: without a fault, n%u stays full; obstacle %u", i + 1,
 				 paxos_trimming_obstacle(&trimmer->rules.in));
-		if (paxos_trimming_filling(&trimmer->rules.in) == PAXOS_FILLING_UNTRIMMED &&
+		if (paxos_trimming_filling(&trimmer->rules) == PAXOS_FILLING_UNTRIMMED &&
 		    !trimmer->kept.claim)
 			sim_fail(sim, "full: n%u asks the operator to trim", i + 1);
 	}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Whether a journal is large enough for retain: before it is formatted, and in the status. */
 #include <inttypes.h>
+#include <sys/param.h>
 
 #include "../../../kmod/core/trimming/rules.h"
 #include "../../lib/journal.h"
@@ -12,8 +13,6 @@
 #include "why.h"
 
 #define MIB (1ull << 20)
-/* The slot index must also hold the surplus that makes a trim worthwhile, and its reserves. */
-#define VALUES_MAX (PAXOS_LOG_SLOTS_MAX / 5 * 4)
 /* The smallest journal is trimmed for space when it is two thirds full, so this leaves time. */
 #define WARN_PERCENT 33
 /* libpaxos and Redis trim a journal that is 40% full. */
@@ -22,7 +21,7 @@
 /* The journal, in whole MiB, for @retain values of which each takes these bytes; 0: none. */
 static uint64_t size_for(uint64_t retain, uint64_t bytes, uint64_t value_bytes)
 {
-	if (retain > VALUES_MAX)
+	if (retain > PAXOS_RETAINED_MAX)
 		return 0;
 	return (paxos_trimming_capacity_for(retain * bytes, retain * value_bytes) +
 		JOURNAL_RESERVE + JOURNAL_MARGIN + MIB - 1) / MIB * MIB;
@@ -41,7 +40,7 @@ void retain_warn_of_size(const struct ipc_group_add *add, uint64_t size, const c
 
 	if (!needed)
 		warning("no journal keeps more than about %u values, so this node will keep fewer than retain = %"
-			PRIu64 ": lower that setting in %s", VALUES_MAX, add->retain, file);
+			PRIu64 ": lower that setting in %s", PAXOS_RETAINED_MAX, add->retain, file);
 	else if (size < needed)
 		warning("retain = %" PRIu64 " needs a journal of %" PRIu64 " MiB for small values that are written singly, and this one has %"
 			PRIu64 " MiB; it may keep fewer: enlarge it with paxosctl resize, or lower retain in %s",
@@ -59,8 +58,8 @@ void retain_list_flaws(const struct ipc_status *status, FILE *file)
 {
 	if (status->lacks_space)
 		fprintf(file, "; the journal keeps only %" PRIu64 " of the %" PRIu64
-			" values of retain, and needs paxosctl resize",
-			status->retained, status->retain);
+			" values of retain, and needs %s", status->retained, status->retain,
+			status->retain > PAXOS_RETAINED_MAX ? "a lower setting" : "paxosctl resize");
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
 		if (is_at_risk(status, at))
 			fprintf(file, "; node %u lacks slots that %s", at->node,
@@ -68,25 +67,38 @@ void retain_list_flaws(const struct ipc_status *status, FILE *file)
 				"are trimmed" : "will be trimmed when the journal needs space");
 }
 
+/* For @count values like the present ones.  Batching varies their bytes, hence the margin. */
+static uint64_t size_like_present(const struct ipc_status *status, uint64_t count)
+{
+	uint64_t bytes = status->disk_used * 5 / 4 / (status->retained ?: 1) + 1;
+
+	return size_for(count, (has_application(status) ? APPLICATION_FACTOR : 1) * bytes, bytes);
+}
+
 static void advise_size(json_t *list, const struct ipc_status *status)
 {
-	uint64_t bytes = status->disk_used / (status->retained ?: 1) + 1;
-	uint64_t factor = has_application(status) ? APPLICATION_FACTOR : 1;
-	uint64_t size = size_for(status->retain, factor * bytes, bytes);
+	uint64_t size = size_like_present(status, status->retain);
+	uint64_t fit = MIN(status->retain, PAXOS_RETAINED_MAX);
 
+	while (fit > 1 && size_like_present(status, fit) > status->disk_size)
+		fit -= fit / 32 + 1;
 	if (size > status->disk_size && size < PAXOS_RING_LIMIT)
 		say(list, "to keep %" PRIu64 " values like the present ones: paxosctl resize %s --size %"
 		    PRIu64 "M", status->retain, FILE_ARGUMENT(status), (uint64_t)(size / MIB));
 	else if (size && size < PAXOS_RING_LIMIT)
 		say(list, "the present values fit, so this ends once there are %" PRIu64 " of them; if larger ones recur, use paxosctl resize",
 		    status->retain);
-	say(list, "only if fewer values suffice, lower retain in the configuration file, and reload the node");
+	if (fit < status->retain)
+		say(list, "only if fewer values suffice, set retain = %" PRIu64
+		    " in the configuration file, and reload the node", fit);
 }
 
 void retain_advise(json_t *list, const struct ipc_status *status)
 {
 	if (status->lacks_space)
 		advise_size(list, status);
+	if (status->retain && status->untrimmed && journal_filled(status) >= 100 && !status->claims)
+		say(list, "elections have filled the journal, and retain trims it only for a new value: write one, or resize, before reads stop");
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
 		if (is_at_risk(status, at) && at->durable + 1 >= status->first)
 			say(list, "the journal is %u%% full, and keeps the slots after %" PRIu64
