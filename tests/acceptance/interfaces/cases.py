@@ -453,7 +453,8 @@ STORY = [
     (1, "backup kv /tmp/data /tmp/backup", 2, "use paxos-redis backup"),
     (1, "claim del kv redis", 2, "accept the loss with --force"),
     (1, "claim del kv redis --force", 0, {"group": "kv", "name": "redis", "changed": True}),
-    # The values of the benchmarks above do not keep a program from starting.
+    # Without its claim, a program refuses a log that has other values.
+    "px 1 claim set kv libpaxos 0",
     "nsenter --net=/run/netns/n1 kv kv /tmp/data >/dev/null 2>&1 &"
     " comes_true 60 px 1 compare kv",
     (1, "compare kv", 0, COMPARED),

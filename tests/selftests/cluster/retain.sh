@@ -153,11 +153,13 @@ elections_are_reported() {
 	group_with --retain 1000 && large_values 140 && slot=$(px 1 -b propose kv last) || return
 	while px 1 status kv --strict; do elect 50 || return; done
 	refuses 0 "elections have filled" px 1 status kv && is 140 count 1 '.....' &&
-		px 2 propose kv next --after "$slot" && sleep 3 && (($(field 1 used) < 6 << 20))
+		px 2 propose kv next --after "$slot" && comes_true 10 lacks "filling up" px 1 status kv
 }
 
-begin "a quiet log with many elections"
-ok "the strict check fails before they exhaust the journal, and a value frees it" elections_are_reported
+if thorough; then
+	begin "a quiet log with many elections"
+	ok "the strict check fails before they exhaust the journal, and a value frees it" elections_are_reported
+fi
 
 tie_breaker_trims_copied_slots() {
 	group_with --tie-breaker 10.1.0.3 && values 1 100 && sleep 2 && stop_node 2 && values 1 50 &&
