@@ -134,16 +134,11 @@ static bool works_far_behind(const struct paxos_replica *r, const struct paxos_p
 	       (peer->leader_ballot || paxos_is_basic(r));
 }
 
-/* A change that is not complete has left the last slot to the older voters. */
-static bool is_majority(const struct paxos_replica *r, u32 members)
-{
-	return paxos_quorum_has(&r->newest, members) && paxos_quorum_has(&r->older, members);
-}
-
 /*
  * Peers that were rolled back by thousands of slots have no checksum that this node still knows,
  * and would append its slots to theirs.  But a majority has accepted its last slot, so a majority
- * that is far behind proves a difference.  Returns the peers that must wait for that verdict.
+ * that is far behind proves a difference, if the newest voters govern that slot.  Returns the peers
+ * that must wait for that verdict.
  */
 static u32 find_rolled_back(struct paxos_replica *r)
 {
@@ -152,13 +147,13 @@ static u32 find_rolled_back(struct paxos_replica *r)
 	unsigned int i;
 
 	if (r->table.log_format < PAXOS_LOG_FORMAT_CHECKED ||
-	    r->table.newest.slot > r->history.started)
+	    paxos_newest_governs(r) > r->history.started)
 		return 0;
 	for (i = 0; i < r->members; i++) {
 		behind |= works_far_behind(r, &r->peer[i]) ? paxos_bit(i) : 0;
 		unheard |= i != r->self && !r->peer[i].config_digest.known ? paxos_bit(i) : 0;
 	}
-	for (i = 0; is_majority(r, behind) && i < r->members; i++) {
+	for (i = 0; paxos_quorum_has(&r->newest, behind) && i < r->members; i++) {
 		peer = &r->peer[i];
 		if (behind & paxos_bit(i) && !peer->history.found) {
 			peer->history.found = peer->config_digest.through ?: 1;
@@ -166,7 +161,7 @@ static u32 find_rolled_back(struct paxos_replica *r)
 		}
 	}
 	return r->now_us - r->history.started_us < paxos_election_us(r) &&
-	       is_majority(r, behind | unheard) ? behind : 0;
+	       paxos_quorum_has(&r->newest, behind | unheard) ? behind : 0;
 }
 
 /* Recompute @r->history.differing.  The log positions of those peers mean nothing here. */

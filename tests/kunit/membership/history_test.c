@@ -240,6 +240,91 @@ static void and_one_that_only_the_majority_has(struct kunit *test)
 	fork_at_format(lab_start_format(test, PAXOS_LOG_FORMAT_CHECKED - 1), B, 0);
 }
 
+/* ---- no disk is restored, so no node may stop ---- */
+
+static void propose_many(struct lab *lab, u32 count)
+{
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_PROPOSE,
+		.now_us = lab->now_us,
+		.value = { .data = (const u8 *)"v", .length = 1 },
+	};
+	u32 i;
+
+	for (i = 1; i <= count; i++) {
+		lab_widen_share(lab, A);
+		if (i % 250 == 0 || !paxos_replica_step(replica(lab, A), &event, lab->node[A].fx)) {
+			lab_event(lab, A, event);
+			lab_settle(lab);
+		}
+	}
+}
+
+/* Deliver all messages, except the HELLOs that would tell A of the progress of C and D. */
+static bool deliver_without_hellos(struct lab *lab)
+{
+	bool busy = false;
+	u8 from, to;
+
+	for (from = A; from <= D; from++) {
+		if (lab->node[from].batch->urgent)
+			lab_write(lab, from);
+		if (from >= C && replica(lab, from)->commit > 1000)
+			lab_drop(lab, from, A, PAXOS_HELLO);
+		for (to = A; to <= D; to++)
+			busy |= lab_deliver(lab, from, to, 0);
+	}
+	return busy;
+}
+
+/* D replaces B.  C and D fall far behind, so that the log waits at the old voters' last slot. */
+static struct lab *replace_with_lagging_voters(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+
+	lab_skip_in_guest(test);
+	lab_join(lab);
+	lab_member(lab, A, PAXOS_MEMBER_ADD, D, 0, false, 1);
+	lab_live(lab, 3000);
+	lab->cut[C] = paxos_bit(A) | paxos_bit(B);
+	lab->cut[D] = lab->cut[C];
+	lab_member(lab, A, PAXOS_MEMBER_REPLACE, B, D, false, 2);
+	lab_live(lab, 160);
+	lab->cut[A] = paxos_bit(C) | paxos_bit(D);
+	lab->cut[B] = lab->cut[A];
+	lab->serving = false;
+	propose_many(lab, 3500);
+	lab->cut[C] = 0;
+	lab->cut[D] = 0;
+	lab_live(lab, 400);
+	KUNIT_ASSERT_EQ(test, replica(lab, A)->commit + 1, paxos_newest_governs(replica(lab, A)));
+	return lab;
+}
+
+static void a_restart_among_lagging_new_voters_is_no_difference(struct kunit *test)
+{
+	struct lab *lab = replace_with_lagging_voters(test);
+	struct paxos_replica *r;
+	u32 round;
+	u8 node;
+
+	lab_restart(lab, A);
+	r = replica(lab, A);
+	memset(lab->cut, 0, sizeof(lab->cut));
+	lab_live(lab, 4000);
+	lab->serving = true;
+	for (round = 0; round < 100 && r->complete < r->table.newest.slot; round++) {
+		for (node = A; node <= D; node++)
+			lab_tick(lab, node, 2);
+		while (deliver_without_hellos(lab))
+			;
+	}
+	KUNIT_ASSERT_EQ(test, r->complete, r->table.newest.slot);
+	lab_tick(lab, A, 25);
+	lab_live(lab, 5000);
+	KUNIT_EXPECT_TRUE(test, paxos_may_vote(r));
+}
+
 /* ---- which slots are compared ---- */
 
 /* Advance the table of @r through @slot, with a checksum that depends on the slot and @salt. */
@@ -455,7 +540,7 @@ static void a_majority_far_behind_differs_until_the_members_change(struct kunit 
 {
 	struct paxos_replica *r = start_far_ahead(test, 2 * PAXOS_WIDE_AHEAD);
 
-	r->table.newest.slot = r->table.slot + 1;
+	r->table.newest.slot = r->table.slot + 1 - PAXOS_WINDOW;
 	paxos_history_update(r);
 	KUNIT_EXPECT_EQ(test, r->history.differing, 0);
 	r->table.newest.slot--;
@@ -500,7 +585,6 @@ static u32 ignored(struct paxos_replica *r)
 static void only_a_majority_that_cannot_have_the_last_slot_proves_a_rollback(struct kunit *test)
 {
 	struct paxos_replica *r = start_just_too_far(test);
-	struct paxos_quorum older = r->older;
 
 	r->peer[C].config_digest.through++;
 	KUNIT_EXPECT_EQ(test, ignored(r), 0);
@@ -510,11 +594,6 @@ static void only_a_majority_that_cannot_have_the_last_slot_proves_a_rollback(str
 	r->peer[C].forgotten = true;
 	KUNIT_EXPECT_EQ(test, ignored(r), 0);
 	r->peer[C].forgotten = false;
-
-	/* C is being added, so A and the absent D may have accepted the last slot. */
-	r->older.voters = paxos_bit(A) | paxos_bit(B) | paxos_bit(D);
-	KUNIT_EXPECT_EQ(test, ignored(r), 0);
-	r->older = older;
 
 	r->table.log_format--;
 	KUNIT_EXPECT_EQ(test, ignored(r), 0);
@@ -575,6 +654,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_widening_is_part_of_the_history),
 	KUNIT_CASE(so_is_an_upgrade_that_the_majority_has_lost),
 	KUNIT_CASE(and_one_that_only_the_majority_has),
+	KUNIT_CASE(a_restart_among_lagging_new_voters_is_no_difference),
 	KUNIT_CASE(distant_nodes_compare_a_milestone),
 	KUNIT_CASE(forgotten_checksums_prove_nothing),
 	KUNIT_CASE(a_node_that_always_lags_compares_an_earlier_sample),
