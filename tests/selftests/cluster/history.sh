@@ -18,14 +18,16 @@ has_stopped() { # node
 	is_state "$1" suspended "save it first" && is history-differs field "$1" reason_code &&
 		refuses 4 "this log differs" px "$1" status kv --check &&
 		lacks "catch-up|behind" px "$1" status kv &&
-		refuses 4 "" px "$1" -t 1 propose kv refused && refuses 4 "" px "$1" -t 1 learn kv
+		refuses 4 "" px "$1" -t 1 propose kv refused && refuses 4 "" px "$1" -t 1 learn kv &&
+		refuses 4 "log differs" px "$1" learn kv --count 1 &&
+		refuses 4 "log differs" px "$1" learn kv --follow
 }
 
 others_name_it() { # node other...
 	local i
 	for i in "${@:2}"; do
 		comes_true 10 refuses 4 "node $1: history-differs" px "$i" status kv --check --strict &&
-			px "$i" status kv --check && lacks "forgotten|lost durable" px "$i" status kv &&
+			px "$i" status kv --check && lacks "forgotten|lost durable|bad link" px "$i" status kv &&
 			refuses 0 "the log of node $1 differs" px "$i" status kv || return
 	done
 }
@@ -86,6 +88,7 @@ ok "two disks are restored while the third host is down" two_restored
 ok "that host stops serving" has_stopped 1
 ok "the strict check fails on the other hosts, which name the cause" others_name_it 1 2 3
 ok "neither a restart, a peer's trim nor retain discards its log" keeps_its_log
+! thorough || ok "the other hosts do not blame their links" eval 'sleep 20 && others_name_it 1 2 3'
 ok "the advised command saves that log" saves_its_log
 ok "the next one replaces the node, and all checks pass" is_replaced
 if thorough; then

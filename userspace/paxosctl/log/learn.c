@@ -156,6 +156,16 @@ static int check_saved_log(const struct learn *learn, const struct ipc_lineage *
 		    learn->group, id, saved, through);
 }
 
+/* The values of such a node may not be the group's, so it does not help that it has them. */
+static int check_history(const struct learn *learn, const struct ipc_status *status)
+{
+	if (learn->local || status->reason_code != PAXOS_REASON_HISTORY_DIFFERS)
+		return EXIT_DONE;
+	return fail(EXIT_UNHEALTHY,
+		    "this node's log differs from others: see paxosctl status %s, read on another node, or accept that with --local",
+		    learn->group);
+}
+
 /* Refuses another log than the one that was read so far or, at first, that --log names. */
 static int check_log(const struct learn *learn, const struct ipc_status *status)
 {
@@ -256,7 +266,8 @@ static int attach(struct learn *learn, int *error)
 	else
 		*error = ipc_status(learn->ipc, learn->group, &status) ?: confirm(learn, &status);
 	if (!code && !*error)
-		code = check_log(learn, &status) ?: check_position(learn, &status);
+		code = check_history(learn, &status) ?: check_log(learn, &status) ?:
+		       check_position(learn, &status);
 	if (!code && !*error)
 		*error = adopt_log(learn, &status, generation);
 	return code;
@@ -307,7 +318,7 @@ static int on_end(struct learn *learn)
 		staleness_watch(&learn->staleness, learn->group, &status);
 	else if (learn->local || (learn->doubt[0] && status.state == PAXOS_STATE_SNAPSHOT_NEEDED))
 		return staleness_check(&status);
-	return EXIT_DONE;
+	return check_history(learn, &status);
 }
 
 /* The group starts, it has no log id yet, or a corrupt value is being fetched from peers. */
