@@ -6,14 +6,21 @@
  */
 #include "../state/state.h"
 
-/* A leader usually delivers the very buffer that it has proposed, which needs no comparison. */
-static bool differs(const struct paxos_replica *r, const struct paxos_entry *entry,
-		    const struct paxos_chosen *chosen)
+/*
+ * Is @entry another value than the one in slot @first?  All values that end in their own CRC-32C
+ * have the same checksum, so the bytes decide while they are in memory.  A leader usually delivers
+ * the very buffer that it has proposed.
+ */
+static bool differs(const struct paxos_replica *r, const struct paxos_entry *entry, u64 first)
 {
-	if (chosen && chosen->entry.value.data == entry->value.data &&
-	    chosen->entry.value.length == entry->value.length)
-		return false;
-	return paxos_client_differs(&r->table, entry);
+	const struct paxos_slot *at = paxos_slot_at(r, first);
+	const struct paxos_value *value = &entry->value;
+
+	if (!at || !at->chosen || at->faulty || r->table.log_format < PAXOS_LOG_FORMAT_CHECKED)
+		return paxos_client_differs(&r->table, entry);
+	return at->entry.value.length != value->length ||
+	       (at->entry.value.data != value->data &&
+		memcmp(at->entry.value.data, value->data, value->length));
 }
 
 /*
@@ -31,7 +38,7 @@ void paxos_answer_delivered(const struct paxos_replica *r, struct paxos_effects 
 
 	if (!entry->id.client) {
 		a = (struct paxos_answer) { .outcome = PAXOS_OUTCOME_UNKNOWN };
-	} else if (differs(r, entry, chosen)) {
+	} else if (differs(r, entry, first)) {
 		a.outcome = PAXOS_OUTCOME_REFUSED;
 		a.why = PAXOS_WHY_DIFFERENT;
 		a.slot = first;

@@ -24,7 +24,8 @@ void paxos_table_first(struct paxos_table *t, const struct paxos_config *config)
 
 /*
  * Put @t, a table without entries or clients, at @slot in @log_format.  This stands in for a table
- * that a salvage has lost, so the slot of the last value is only an upper bound.
+ * that a salvage has lost, so the slot of the last value is only an upper bound, and any client may
+ * have been active until then.
  */
 void paxos_table_skip(struct paxos_table *t, u64 slot, u8 log_format)
 {
@@ -32,6 +33,7 @@ void paxos_table_skip(struct paxos_table *t, u64 slot, u8 log_format)
 
 	t->slot = slot;
 	t->last_value = slot;
+	t->forgotten_through = log_format >= PAXOS_LOG_FORMAT_CHECKED ? slot : 0;
 	t->log_format = log_format;
 	for (i = 0; i < t->dedups; i++)
 		t->dedup[i].wide = log_format >= PAXOS_LOG_FORMAT_CHECKED;

@@ -655,6 +655,7 @@ static void a_skipped_table_is_valid_in_every_format(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, w->other.slot, 1000ull);
 		KUNIT_EXPECT_EQ(test, w->other.last_value, 1000ull);
 	}
+	KUNIT_EXPECT_EQ(test, w->other.forgotten_through, 1000ull);
 }
 
 /* From format 2 on, a table begins with a word that holds its format and has the top bit set. */

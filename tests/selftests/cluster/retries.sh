@@ -67,6 +67,36 @@ overtaken() { # client count, the row that differs in the first run
 	} | px 2 propose kv --lines --client "$1"
 }
 
+# record TEXT: write the text and its CRC-32C to /tmp/TEXT.  All such files have one checksum.
+record() {
+	local crc=$((0xffffffff)) i bit
+	for ((i = 0; i < ${#1}; i++)); do
+		printf -v bit %d "'${1:i:1}"
+		crc=$((crc ^ bit))
+		for bit in {1..8}; do crc=$((crc >> 1 ^ (crc & 1) * 0x82f63b78)); done
+	done
+	printf -v crc '\\x%02x' $((~crc & 255)) $((~crc >> 8 & 255)) $((~crc >> 16 & 255)) $((~crc >> 24 & 255))
+	printf %s%b "$1" "$crc" >"/tmp/$1"
+}
+
+send_record() { px "$1" propose kv --client 9 --seq 1 --file "/tmp/$2"; } # node text
+send_records() { for i; do cat "/tmp/$i" && echo; done | px 2 propose kv --lines --client 10; }
+
+rival_records_have_one_winner() {
+	local i
+	record r1 && record r2 && record r3 && netem 3 delay 20ms || return
+	for i in 1 2 3; do { send_record $i r$i >&2; echo "$? r$i"; } & done >/tmp/rivals
+	wait
+	netem 3 off && is "0 2 2" eval 'cut -c1 /tmp/rivals | sort | xargs'
+}
+
+records_on_disk_are_compared() {
+	send_records r1 r1 r1 r1 r1 r1 r1 r1 r1 r1 && values 1 1200 && sleep 1 &&
+		send_record 2 "$(sed -n 's/^0 //p' /tmp/rivals)" &&
+		refuses 2 "the value differs" send_record 2 "$(sed -n 's/^2 //p' /tmp/rivals | head -n 1)" &&
+		refuses 2 "line 9 differs" send_records r1 r1 r1 r1 r1 r1 r1 r1 r2 r1
+}
+
 begin "retries with other values"
 ok "a group for retries" anew 3
 ok "another value with a used sequence number is refused, and never chosen" other_value_is_refused
@@ -84,4 +114,6 @@ ok "one that differs far behind its rival fails" \
 	refuses 3 "the input differs before line 13" overtaken 7 20 5
 ok "one that differs from a recent line claims only the lines before it" \
 	refuses 3 "at least the first 3 lines are chosen, but do not repeat" overtaken 8 5 4
+ok "rivals that end in their own CRC-32C have one winner too" rival_records_have_one_winner
+ok "propose compares such values when they are only on disk" records_on_disk_are_compared
 begin "end of retries"

@@ -120,9 +120,8 @@ static uint64_t rate(const struct propose *propose)
 	return elapsed_us ? propose->chosen * 1000000 / elapsed_us : 0;
 }
 
-static void on_done(void *context, const struct flight *flight)
+static void take_answer(struct propose *propose, const struct flight *flight)
 {
-	struct propose *propose = context;
 	enum outcome outcome = flight_outcome(flight);
 	char note[64];
 
@@ -153,6 +152,19 @@ static void on_done(void *context, const struct flight *flight)
 	snprintf(note, sizeof(note), "%" PRIu64 " chosen, %" PRIu64 "/s", propose->chosen,
 		 rate(propose));
 	progress_update(&propose->progress, propose->input.consumed, note);
+}
+
+/* For a slot that has left its memory, the module has compared a retry only by its checksum. */
+static void on_done(void *context, const struct flight *flight)
+{
+	struct propose *propose = context;
+	struct flight answer = *flight;
+	bool found;
+
+	if (propose->pipeline.sequence && !flight->error && flight_is_duplicate(flight) &&
+	    stream_slot_differs(&propose->pipeline, flight->slot, &found))
+		answer.error = EEXIST;
+	take_answer(propose, &answer);
 }
 
 /*
@@ -269,6 +281,7 @@ static int propose_input(struct propose *propose)
 	if (code)
 		return code;
 	propose->rows = !propose->input.lines || !shown;
+	propose->pipeline.singly |= propose->pipeline.sequence != 0;
 	propose->started_us = now_us();
 	progress_start(&propose->progress, "proposing", propose->input.total);
 	if (!propose->input.lines || (propose->rows && isatty(STDOUT_FILENO)))

@@ -20,7 +20,6 @@ struct stream {
 	uint64_t overtaken;	/* later values that another run delivered, in unknown slots */
 	uint64_t unverified;	/* the values through this one await a comparison with ... */
 	uint64_t checksum;	/* ... this stream checksum of the log */
-	bool verified;		/* such a comparison has succeeded */
 	bool unchecked;		/* the log lacks checksums, and no slot was compared instead */
 	bool differs;		/* the log has another value in the place of one */
 	struct flight old;	/* the last one with an unknown slot, unless already among them */
@@ -31,6 +30,9 @@ struct stream {
 int stream_begin(struct stream *stream, struct pipeline *pipeline);
 /* Must get each answer.  Returns true if it belongs to the search, and is not to be reported. */
 bool stream_skips(struct stream *stream, struct pipeline *pipeline, const struct flight *flight);
+
+/* Has the log another value than the last one sent in @slot?  Sets *@found if it could be read. */
+bool stream_slot_differs(const struct pipeline *pipeline, uint64_t slot, bool *found);
 
 /* If a value is reported as chosen now, are all earlier ones in the log too? */
 static inline bool stream_is_intact(const struct stream *stream)
