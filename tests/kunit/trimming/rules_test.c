@@ -75,6 +75,10 @@ static void a_requested_trim_stays_within_the_log_and_the_claims(struct kunit *t
 		{ "a claim at the trim point", 0,
 		  { LOG, .trim = 100, .trim_requested = 900, .claim = 100 } },
 		{ "an exclusive group", 0, { LOG, .trim_requested = 900, .exclusive = true } },
+		{ "a low journal makes no further slot durable", 1599,
+		  { .durable = 1599, .delivered = 1600, .trim_requested = 1600, .low = true } },
+		{ "and needs a trim that frees enough", 800,
+		  { LOG, SAVED(1600, 1600), .trim_requested = 1, .low = true, .trim_due = true } },
 	};
 
 	check(test, trim, rows, ARRAY_SIZE(rows));
