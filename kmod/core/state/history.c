@@ -3,8 +3,9 @@
  * The history: finding the peers that have delivered other entries than this node (rule 16).
  *
  * Busy nodes are rarely at the same slot, so each node remembers its recent checksums, and those at
- * *milestones*, which reach much further back.  It compares a peer's sample as soon as it has
- * delivered that slot.  membership/crosscheck.c decides which side of a difference continues.
+ * *milestones*, which reach much further back.  A fork begins where restored nodes have started, so
+ * it keeps those of the first slots after its start too.  It compares a peer's sample as soon as it
+ * has delivered that slot.  membership/crosscheck.c decides which side of a difference continues.
  *
  * This file owns @r->history and the @history of each peer.  It runs for each delivered slot, HELLO
  * and tick.
@@ -25,6 +26,8 @@ void paxos_history_note(struct paxos_replica *r)
 	if (r->table.log_format < PAXOS_LOG_FORMAT_CHECKED)
 		return;
 	r->history.recent[slot % PAXOS_HISTORY_RECENT] = checksum;
+	if (!r->restoring && slot - r->history.started < PAXOS_HISTORY_RECENT)
+		r->history.early[slot - r->history.started] = checksum;
 	if (!(slot % PAXOS_HISTORY_STEP))
 		r->history.milestone[milestone_index(slot)] = checksum;
 }
@@ -33,6 +36,7 @@ void paxos_history_note(struct paxos_replica *r)
 void paxos_history_jump(struct paxos_replica *r)
 {
 	memset(r->history.recent, 0, sizeof(r->history.recent));
+	memset(r->history.early, 0, sizeof(r->history.early));
 	memset(r->history.milestone, 0, sizeof(r->history.milestone));
 	paxos_history_note(r);
 }
@@ -40,10 +44,12 @@ void paxos_history_jump(struct paxos_replica *r)
 /* This node's checksum through @slot; 0: unknown. */
 static u32 checksum_at(const struct paxos_replica *r, u64 slot)
 {
-	u64 age = r->table.slot - slot;
+	u64 age = r->table.slot - slot, early = slot - r->history.started;
 
 	if (age < PAXOS_HISTORY_RECENT)
 		return r->history.recent[slot % PAXOS_HISTORY_RECENT];
+	if (early < PAXOS_HISTORY_RECENT && r->history.early[early])
+		return r->history.early[early];
 	if (slot % PAXOS_HISTORY_STEP || age >= PAXOS_HISTORY_STEP * PAXOS_HISTORY_MILESTONES)
 		return 0;
 	return r->history.milestone[milestone_index(slot)];

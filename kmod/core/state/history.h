@@ -37,6 +37,7 @@ struct paxos_history {
 	u64 diverged;			/* a majority differs by this slot; 0: none ever did */
 	u64 started, started_us;	/* the last slot after the replay, and that time */
 	u32 recent[PAXOS_HISTORY_RECENT];		/* by slot */
+	u32 early[PAXOS_HISTORY_RECENT];		/* by slot - @started */
 	u32 milestone[PAXOS_HISTORY_MILESTONES];	/* by slot / PAXOS_HISTORY_STEP */
 };
 

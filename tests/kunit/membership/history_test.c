@@ -429,13 +429,27 @@ static void a_snapshot_discards_the_milestones(struct kunit *test)
 
 static void the_oldest_recent_checksum_is_the_last_to_be_compared(struct kunit *test)
 {
+	const u64 slot = PAXOS_HISTORY_RECENT + 5;
+	struct lab *lab = start_idle(test);
+
+	jump(replica(lab, A), slot, 0);
+	advance(replica(lab, A), slot + PAXOS_HISTORY_RECENT, 0);
+	jump(replica(lab, C), slot, 1);
+	KUNIT_EXPECT_FALSE(test, differs(lab));
+	jump(replica(lab, C), slot + 1, 1);
+	KUNIT_EXPECT_TRUE(test, differs(lab));
+}
+
+static void the_first_slots_after_a_start_are_compared_at_any_distance(struct kunit *test)
+{
 	struct lab *lab = start_idle(test);
 
 	jump(replica(lab, A), 5, 0);
-	advance(replica(lab, A), 5 + PAXOS_HISTORY_RECENT, 0);
-	jump(replica(lab, C), 5, 1);
+	paxos_history_start(replica(lab, A));
+	advance(replica(lab, A), 3 * PAXOS_HISTORY_RECENT, 0);
+	jump(replica(lab, C), 6, 0);
 	KUNIT_EXPECT_FALSE(test, differs(lab));
-	jump(replica(lab, C), 6, 1);
+	jump(replica(lab, C), 7, 1);
 	KUNIT_EXPECT_TRUE(test, differs(lab));
 }
 
@@ -661,6 +675,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(only_a_later_agreement_ends_a_difference),
 	KUNIT_CASE(a_snapshot_discards_the_milestones),
 	KUNIT_CASE(the_oldest_recent_checksum_is_the_last_to_be_compared),
+	KUNIT_CASE(the_first_slots_after_a_start_are_compared_at_any_distance),
 	KUNIT_CASE(an_awaited_sample_is_compared_as_soon_as_its_slot_is_delivered),
 	KUNIT_CASE(a_repeated_sample_is_no_new_difference),
 	KUNIT_CASE(a_snapshot_of_the_disputed_slot_ends_the_difference),

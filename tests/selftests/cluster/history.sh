@@ -73,6 +73,14 @@ is_recovered() {
 		is "a a b b d d" eval "px 1 learn kv --raw | cut -d' ' -f2 | xargs"
 }
 
+# Host 1 would skip ahead, and lose its values, if the others could not compare them.
+short_branch() {
+	led_by_1 && take_images 2 3 && put 1 b && stop_hosts 2 3 1 && restore_images 2 3 &&
+		start_hosts 2 3 && values 2 5000 && sleep 1 && px 2 trim kv 4000 --all &&
+		sed -i 's/^\[group\]/&\nretain = 100/' "$(conf 1)" && start_hosts 1 && has_stopped 1 &&
+		is $'first b\nsecond b' px 1 learn kv --local --raw
+}
+
 learner_differs() {
 	led_by_1 && rebuild 4 && join 4 10.1.0.1 --learner && put 1 a && take_images 1 2 3 && put 1 b &&
 		stop_hosts 4 1 2 3 && restore_images 1 2 3 && start_hosts 1 2 3 && put 1 c && put 1 c &&
@@ -92,6 +100,8 @@ ok "neither a restart, a peer's trim nor retain discards its log" keeps_its_log
 ok "the advised command saves that log" saves_its_log
 ok "the next one replaces the node, and all checks pass" is_replaced
 if thorough; then
+	begin "a short branch"
+	ok "it is noticed and kept, although the restored hosts are 5,000 slots ahead" short_branch
 	begin "one restored disk"
 	ok "hosts that only stop in turn agree" eval 'one_restored true && settled 3 1 2 3 && same_logs 3'
 	ok "one disk is restored, and its partner in the majority is down" one_restored restore_images 2
