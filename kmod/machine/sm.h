@@ -98,6 +98,7 @@ struct sm_history {
 struct sm_space {
 	u64 size;			/* usable bytes of the smallest journal that counts, or 0 */
 	u64 used;			/* of @size, in the proportion of the fullest journal */
+	u64 stuck;			/* the same for the journals with no trim to follow */
 	u64 interval;			/* log cost between the checkpoints of a small state */
 	u64 needed;			/* a member waits for a trim through this slot */
 	u64 trimmed;			/* the highest trim point of a member */

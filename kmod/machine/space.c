@@ -120,7 +120,7 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 	struct sm_space space = { .interval = sm->space.interval, .limit = PAXOS_STATE_BYTES_MAX };
 	const struct sm_member *self = view->member, *member;
 	u32 voters = 0, small_voters = 0;
-	u64 fullest = 0;
+	u64 fullest = 0, stuck = 0, share;
 
 	space.needed = view->requested;
 	for (member = self; member < self + view->members; member++) {
@@ -143,12 +143,17 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 			space.needed = port_max(space.needed, member->needs);
 		space.size = port_min(space.size ?: ~0ull, usable(member));
 		/* A raw machine's peers trim only while their modules are attached. */
-		if (sm_is_raw(sm) ? member == self : usage_counts(view, member))
-			fullest = port_max(fullest, member->used * 1024 / usable(member));
+		if (sm_is_raw(sm) ? member != self : !usage_counts(view, member))
+			continue;
+		share = member->used * 1024 / usable(member);
+		fullest = port_max(fullest, share);
+		if (member->trim >= self->trim)
+			stuck = port_max(stuck, share);
 	}
 	if (small_voters && 2 * small_voters >= voters)
 		space.size = 0;
 	space.used = space.size / 1024 * fullest;
+	space.stuck = space.size / 1024 * stuck;
 	/* Nor do they watch this journal, and a raw checkpoint is too small to be worth a wait. */
 	if (sm_is_raw(sm) && space.used >= space.size / 4)
 		space.rank = 0;
@@ -184,7 +189,7 @@ bool sm_space_needs_checkpoint(const struct sm *sm)
 	if (space->trimmed > newest->base && sm->slot >= space->trimmed)
 		return true;
 	/* The log is trimmed as far as it can be. */
-	if (trim >= newest->base && space->used >= space->size / 8 * 3)
+	if (trim >= newest->base && space->stuck >= space->size / 8 * 3)
 		return true;
 	return excess(sm->cost, newest->cost + cost) >=
 	       port_min(space->size / 6, port_max(space->interval, 4 * cost));
