@@ -368,6 +368,8 @@ static void a_filling_journal_names_who_must_free_space(struct kunit *test)
 		{ "nothing trims", PAXOS_FILLING_UNTRIMMED, { LOG, .fullness = 750 } },
 		{ "retain", PAXOS_FILLING_NONE, { LOG, SCARCE, .fullness = 750 } },
 		{ "it awaits a value", PAXOS_FILLING_UNTRIMMED, { LOG, SCARCE, .fullness = 1000 } },
+		{ "it lags", PAXOS_FILLING_NONE,
+		  { LOG, SCARCE, .fullness = 1000, .others_commit = 1700 } },
 		{ "an exclusive group", PAXOS_FILLING_MANAGED,
 		  { LOG, .fullness = 750, .exclusive = true } },
 		{ "an ordinary claim", PAXOS_FILLING_UNTRIMMED,

@@ -449,8 +449,14 @@ static bool is_different(struct node *node, const struct call *call, u64 slot)
 	if (!value->client || history_forgot(sim, value->client))
 		return value->client;
 	used = history_slot_of(sim, value->client, value->sequence);
-	return used <= node->delivered && is_known_to_differ(sim, call, used) &&
-	       (slot ? slot == used : value->sequence == 1 && is_outlived(node, call, value));
+	if (used > node->delivered)
+		return false;
+	/* A slot from an older format has no checksum, but its bytes may be in memory. */
+	if (slot)
+		return slot == used &&
+		       model_number(sim, &sim->model.slot[slot].entry.value) != call->value;
+	return is_known_to_differ(sim, call, used) && value->sequence == 1 &&
+	       is_outlived(node, call, value);
 }
 
 /*

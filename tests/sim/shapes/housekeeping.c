@@ -83,7 +83,9 @@ static void burst(struct sim *sim)
 	one_value(sim);
 	sim->config.value_max = large ? LARGE_VALUE : 64;
 	while (sim->model.calls < until) {
-		while (sim->model.pending < WAITING_MAX / 2)
+		/* A tie-breaker refuses values at once until it hears what its server has. */
+		while (sim->model.pending < WAITING_MAX / 2 &&
+		       sim->model.calls < until + WAITING_MAX)
 			workload_one(sim, node->index, 0);
 		await_answers(sim);
 	}
