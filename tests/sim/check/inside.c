@@ -69,6 +69,11 @@ void inside_want_round(struct node *node)
 	node_run(node);
 }
 
+bool inside_wants_round(const struct node *node)
+{
+	return node->replica->basic.gap;
+}
+
 /* The bytes of the delivered values through @slot that the replica has in memory. */
 u64 inside_value_bytes(const struct node *node, u64 slot)
 {

@@ -218,6 +218,16 @@ static void empty_ballot(struct sim *sim, u32 servers)
 	incident_call(node, number);
 }
 
+static bool no_round_is_due(struct sim *sim)
+{
+	u32 i;
+
+	for_each_node(i, recover_members(sim))
+		if (inside_wants_round(sim->node[i]))
+			return false;
+	return true;
+}
+
 /* Ballots fill the journals until a trim would be due, until they are full, or for good. */
 static void elections(struct sim *sim)
 {
@@ -229,7 +239,12 @@ static void elections(struct sim *sim)
 	begin_quiet(sim);
 	while (port_popcount(servers) > 1 && disk->used < goal && !any_is_low(sim) && left--)
 		empty_ballot(sim, servers);
+	trims_allow_blocked_skip();
 	settle(sim);
+	if (!any_is_low(sim) && !no_round_is_due(sim)) {
+		recover_run(sim, sim->now_us + recover_patience_us(sim), no_round_is_due);
+		settle(sim);
+	}
 }
 
 /* ---- members come and go ---- */

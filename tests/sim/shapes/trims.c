@@ -15,7 +15,7 @@ static struct trims {
 	bool application;		/* the servers run one; otherwise the log is raw */
 	bool refuse;			/* single-copy = refuse */
 	u64 retain;			/* of a log without claims; 0: each node draws its own */
-	bool by_hand;			/* an operator has trimmed */
+	bool may_block;			/* a skip may need the operator */
 	u32 tolerance;			/* without a fault */
 	u32 gave_up;			/* the tie-breakers that trimmed a necessary copy */
 	struct {
@@ -214,7 +214,15 @@ u64 trims_peak(const struct node *node)
 	return trims.of[node->index].peak;
 }
 
-/* Only a trim by hand, without "--all", leaves the decision to skip to the operator. */
+/*
+ * A node leaves the decision to skip to the operator if its peers have trimmed, and have few values
+ * left.  That takes a trim by hand without "--all", or journals that elections had filled.
+ */
+void trims_allow_blocked_skip(void)
+{
+	trims.may_block = true;
+}
+
 static void run_operator(struct node *node, const struct paxos_view *view)
 {
 	__auto_type own = &trims.of[node->index];
@@ -225,7 +233,7 @@ static void run_operator(struct node *node, const struct paxos_view *view)
 		own->unblocked_us = sim->now_us;
 	if (sim->now_us - own->unblocked_us < SECOND_US || !node_has_room(node, CALL_INSTALLED))
 		return;
-	if (!trims.by_hand)
+	if (!trims.may_block)
 		sim_fail(sim, "skip: n%u waits, although nobody trimmed by hand", node->id);
 	own->unblocked_us = sim->now_us;
 	call = model_call(node, CALL_INSTALLED, 0);
@@ -281,7 +289,7 @@ void trims_everything(struct node *node)
 
 	if (slot <= node->trimmed || !node_has_room(node, CALL_TRIM))
 		return;
-	trims.by_hand = true;
+	trims_allow_blocked_skip();
 	node->trimmer.kept.saved = port_max(node->trimmer.kept.saved, slot);
 	call = model_call(node, CALL_TRIM, 0);
 	model_call_at(node->sim, call)->slot = slot;

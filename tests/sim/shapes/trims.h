@@ -12,6 +12,7 @@ void trims_add(struct node *node);
 void trims_poll(struct sim *sim);
 void trims_request(struct node *node);
 void trims_everything(struct node *node);
+void trims_allow_blocked_skip(void);
 void trims_expect_no_warning(const struct node *node);
 void trims_expect_reports(struct sim *sim);
 void trims_expect_room(struct sim *sim, u64 since_us);
