@@ -76,7 +76,7 @@ is_recovered() {
 # Host 1 would skip ahead, and lose its values, if the others could not compare them.
 short_branch() {
 	led_by_1 && take_images 2 3 && put 1 b && stop_hosts 2 3 1 && restore_images 2 3 &&
-		start_hosts 2 3 && values 2 5000 && sleep 1 && px 2 trim kv 4000 --all &&
+		start_hosts 2 3 && values 2 5000 && sleep 1 && px 2 trim kv 4000 --all --force &&
 		sed -i 's/^\[group\]/&\nretain = 100/' "$(conf 1)" && start_hosts 1 && has_stopped 1 &&
 		is $'first b\nsecond b' px 1 learn kv --local --raw
 }
