@@ -27,7 +27,8 @@ others_name_it() { # node other...
 	local i
 	for i in "${@:2}"; do
 		comes_true 10 refuses 4 "node $1: history-differs" px "$i" status kv --check --strict &&
-			px "$i" status kv --check && lacks "forgotten|lost durable|bad link" px "$i" status kv &&
+			lacks "bad link" px "$i" status kv --check &&
+			lacks "forgotten|lost durable" px "$i" status kv &&
 			refuses 0 "the log of node $1 differs" px "$i" status kv || return
 	done
 }
@@ -81,6 +82,13 @@ short_branch() {
 		is $'first b\nsecond b' px 1 learn kv --local --raw
 }
 
+# Its unanswered datagrams make the hosts survey their links.
+running_leader() {
+	led_by_1 && take_images 2 3 && put 1 b && cut_off 1 && stop_hosts 2 3 && restore_images 2 3 &&
+		start_hosts 2 3 && put 2 c && put 2 c && plug_in 1 && sleep 3 && has_stopped 1 &&
+		others_name_it 1 2 3
+}
+
 learner_differs() {
 	led_by_1 && rebuild 4 && join 4 10.1.0.1 --learner && put 1 a && take_images 1 2 3 && put 1 b &&
 		stop_hosts 4 1 2 3 && restore_images 1 2 3 && start_hosts 1 2 3 && put 1 c && put 1 c &&
@@ -96,12 +104,13 @@ ok "two disks are restored while the third host is down" two_restored
 ok "that host stops serving" has_stopped 1
 ok "the strict check fails on the other hosts, which name the cause" others_name_it 1 2 3
 ok "neither a restart, a peer's trim nor retain discards its log" keeps_its_log
-! thorough || ok "the other hosts do not blame their links" eval 'sleep 20 && others_name_it 1 2 3'
 ok "the advised command saves that log" saves_its_log
 ok "the next one replaces the node, and all checks pass" is_replaced
 if thorough; then
 	begin "a short branch"
 	ok "it is noticed and kept, although the restored hosts are 5,000 slots ahead" short_branch
+	begin "a leader that has kept running"
+	ok "it stops, and no host blames a link" running_leader
 	begin "one restored disk"
 	ok "hosts that only stop in turn agree" eval 'one_restored true && settled 3 1 2 3 && same_logs 3'
 	ok "one disk is restored, and its partner in the majority is down" one_restored restore_images 2
