@@ -155,7 +155,7 @@ static void finalize(struct lab *lab)
 	KUNIT_ASSERT_EQ(lab->test, lab_view(lab, C)->log_format, PAXOS_LOG_FORMAT);
 }
 
-static void values_of_an_older_format_are_not_compared(struct kunit *test)
+static void values_of_an_older_format_have_no_checksum(struct kunit *test)
 {
 	struct lab *lab = lab_start_format(test, PAXOS_LOG_FORMAT_CHECKED - 1);
 	struct paxos_answer answer;
@@ -163,6 +163,8 @@ static void values_of_an_older_format_are_not_compared(struct kunit *test)
 	append_stream(lab, 1, 2);
 	append(lab, C, "x", in_order(2));
 	finalize(lab);
+	KUNIT_EXPECT_EQ(test, ask(lab, C, "x", in_order(2)).why, PAXOS_WHY_DIFFERENT);
+	trim_and_restart(lab, C);
 	append(lab, C, "x", in_order(2));
 	append_stream(lab, 3, 12);
 	answer = ask(lab, C, "x", in_order(1));
@@ -482,7 +484,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(only_one_of_the_rivals_with_one_id_wins),
 	KUNIT_CASE(an_old_value_gets_the_stream_checksum),
 	KUNIT_CASE(a_stream_with_a_gap_has_no_checksum),
-	KUNIT_CASE(values_of_an_older_format_are_not_compared),
+	KUNIT_CASE(values_of_an_older_format_have_no_checksum),
 	KUNIT_CASE(a_lost_value_keeps_its_checksum),
 	KUNIT_CASE(a_lost_value_is_not_replaced_by_its_rival),
 	KUNIT_CASE(one_rival_wins),
