@@ -127,7 +127,8 @@ foreign_log() {
 	local slot
 	px 1 leader transfer kv 2 && stop_node 1 && slot=$(px 2 -b propose kv kept) &&
 		px 2 propose kv last && px 2 trim kv "$slot" && stop_node 2 && stop_node 3 &&
-		start_node 1 3 && start_node 2 3 && comes_true 10 says snapshot-needed field 1 state &&
+		start_node 1 3 && start_node 2 3 &&
+		comes_true 10 refuses 0 "state snapshot-needed" px 1 status kv &&
 		comes_true 10 table_has 2 error=-61 && start_node 3 3 && is_well 1 &&
 		is_refused 124 "another application" 5 && ! comes_true 3 is_trimmed 3 1 &&
 		has_raw_values 1 && has_raw_values 3
