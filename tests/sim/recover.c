@@ -164,16 +164,20 @@ static u64 transfer_us(const struct sim *sim)
 	return (bytes + clients_backlog(sim)) / sim->config.link_rate;
 }
 
-/* Under loss, a path carries only about two datagrams of the clients' backlog per round trip. */
+/*
+ * Under loss, a path carries only about two datagrams of the clients' backlog per round trip.  In
+ * mode basic, each node's rounds send the undecided values again.
+ */
 static u64 lossy_transfer_us(const struct sim *sim)
 {
+	u32 copies = sim->config.mode == PAXOS_MODE_BASIC ? sim->nodes : 1;
 	u64 distance_us = 0;
 	u32 i, k;
 
 	for (i = 0; i < sim->nodes; i++)
 		for (k = 0; k < i; k++)
 			distance_us = port_max(distance_us, shape_distance_us(sim, i, k));
-	return clients_backlog(sim) / PAXOS_DATAGRAM_SIZE *
+	return copies * clients_backlog(sim) / PAXOS_DATAGRAM_SIZE *
 	       (sim->config.latency_us + sim->config.jitter_us + distance_us);
 }
 
