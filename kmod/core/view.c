@@ -207,6 +207,9 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		v->receiving |= v->leader && !paxos_leads(r) && is_sending(r, i);
 	}
 	v->state = replica_state(r, v);
+	/* The commit index is recorded lazily, so a restart can leave chosen values above it. */
+	v->blank = v->snapshot && r->commit <= r->trim &&
+		   !paxos_slots_last_recorded(r, v->snapshot);
 	v->value_waits = v->voters_up >= v->need && value_waits(r);
 	paxos_health_view(r, v);
 	paxos_succession_view(r, v);

@@ -123,7 +123,7 @@ void paxos_link_poll(struct paxos_group *group)
 static bool may_follow_peers(const struct paxos_group *group, const struct paxos_trimming_input *in)
 {
 	return group->kernel != PAXOS_KERNEL_MACHINE || in->saved.own ||
-	       group->reports.applications || in->commit <= in->trim;
+	       group->reports.applications || group->published.view.blank;
 }
 
 /* Add to @in how far the log's checkpoints let this node trim and skip. */

@@ -23,7 +23,7 @@
 /* The first version that replies to READ. */
 #define READ_VERSION	PAXOS_VERSION_CODE_OF(0, 9, 0)
 
-static u64 highest_slot(struct paxos_replica *r)
+static u64 highest_slot(const struct paxos_replica *r)
 {
 	return paxos_slots_last_recorded(r, ~0ull) ?: r->commit;
 }

@@ -58,7 +58,7 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 }
 
 /* Returns slot number @slot if it is in memory and the journal has an entry for it, or NULL. */
-struct paxos_slot *paxos_slot_recorded(struct paxos_replica *r, u64 slot)
+struct paxos_slot *paxos_slot_recorded(const struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
 
@@ -66,7 +66,7 @@ struct paxos_slot *paxos_slot_recorded(struct paxos_replica *r, u64 slot)
 }
 
 /* The highest slot in the journal above the commit index and at most @limit; 0: there is none. */
-u64 paxos_slots_last_recorded(struct paxos_replica *r, u64 limit)
+u64 paxos_slots_last_recorded(const struct paxos_replica *r, u64 limit)
 {
 	u64 slot;
 

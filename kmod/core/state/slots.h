@@ -56,8 +56,8 @@ struct paxos_slot {
 
 /* slots.c */
 struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot);
-struct paxos_slot *paxos_slot_recorded(struct paxos_replica *r, u64 slot);
-u64 paxos_slots_last_recorded(struct paxos_replica *r, u64 limit);
+struct paxos_slot *paxos_slot_recorded(const struct paxos_replica *r, u64 slot);
+u64 paxos_slots_last_recorded(const struct paxos_replica *r, u64 limit);
 void paxos_slots_release(struct paxos_replica *r, u64 through);
 bool paxos_slots_blocked(const struct paxos_replica *r, u64 last);
 void paxos_slot_to_item(const struct paxos_slot *slot, struct paxos_item *item);

@@ -134,6 +134,15 @@ foreign_log() {
 		has_raw_values 1 && has_raw_values 3
 }
 
+# Host 1 stops before it has recorded any slot as chosen.
+unrecorded_commit() {
+	local slot options='--mode basic'
+	new_tables 16M && px 1 propose kv only && stop_node 1 &&
+		slot=$(px 2 -b propose kv kept) && px 2 trim kv "$slot" && stop_node 2 && stop_node 3 &&
+		options+=' --kernel machine' && start_node 1 3 && start_node 2 3 &&
+		is_state 1 snapshot-needed "" && is 0 chosen 1 && ! comes_true 2 is_trimmed 1 1
+}
+
 ok "updates wait for the group in a bounded queue" queues_without_group
 ok "an open with invalid arguments fails with the documented errors" tell_table 1 open
 ok "processes cannot propose" refuses 2 reserved px 1 propose kv x
@@ -157,5 +166,6 @@ ok "a table is not mixed with another log" another_log
 ok "a state that is too large is refused before it has grown" too_large
 ok "a group without the setting is refused" lacks_setting
 ok "another application's log is refused, and keeps its values" foreign_log
+ok "it also keeps those that it has only accepted" unrecorded_commit
 end_tables
 ok "the kernel reported no bug" no_warning
