@@ -494,6 +494,23 @@ static void peers_that_do_not_know_read_get_a_round(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_CANDIDATE);
 }
 
+static void a_condition_that_a_full_journal_refuses_starts_no_round(struct kunit *test)
+{
+	struct lab *lab = quiet_log(test);
+	u64 promised = paxos_promised(lab->node[C].replica);
+	u8 node;
+
+	for (node = A; node <= C; node++)
+		lab->node[node].fx->journal_full = true;
+	lab_event(lab, C, (struct paxos_event) {
+		.type = PAXOS_EVENT_PROPOSE, .cookie = 9, .condition = 3,
+		.value = { .data = (const u8 *)"y", .length = 1 },
+	});
+	lab_settle(lab);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 9)->outcome, PAXOS_OUTCOME_FULL);
+	KUNIT_EXPECT_EQ(test, paxos_promised(lab->node[C].replica), promised);
+}
+
 /* All but full: what is chosen is written down if there is nothing else to trim to. */
 static void a_trim_finds_a_slot_where_room_is_low(struct kunit *test)
 {
@@ -689,6 +706,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_barrier_completes_a_slot_whose_proposer_has_failed),
 	KUNIT_CASE(a_reply_counts_only_for_earlier_barriers),
 	KUNIT_CASE(peers_that_do_not_know_read_get_a_round),
+	KUNIT_CASE(a_condition_that_a_full_journal_refuses_starts_no_round),
 	KUNIT_CASE(a_trim_finds_a_slot_where_room_is_low),
 	KUNIT_CASE(a_gap_is_filled_if_the_peer_that_is_ahead_falls_silent),
 	KUNIT_CASE(a_gap_below_the_last_slot_of_the_ring_is_filled),

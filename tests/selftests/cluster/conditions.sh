@@ -34,6 +34,16 @@ retry_gets_first_outcome() {
 		refuses 3 "has not reached slot 99999" append 1 second 99999 --client 9 --seq 2
 }
 
+# Node 2 misses a value, so its own last one is outdated.
+lagging_node_reports_current_slot() {
+	local old slot
+	lead 1 && old=$(px 1 -b propose kv old) &&
+		cut_off 2 && slot=$(append 1 new "$old") &&
+		refuses 4 "" append 2 lost 0 -t 1 && plug_in 2 &&
+		refuses 7 "in slot $slot" px 2 propose kv lost --after 0 &&
+		refuses 7 "in slot $slot" px 2 propose kv lost --after "$old" && echo "$slot" >/tmp/last
+}
+
 proposal_gets() { # attributes error
 	at 1 /selftests/ask <<<"propose group=kv proposal{ $1 } => ... error=$2 ..."
 }
@@ -148,6 +158,8 @@ counter_survives_faults() {
 begin "conditional appends"
 ok "a group for conditions" anew 3
 ok "one of three rivals decides, and the others get its slot" decided_once
+ok "a node that is cut off answers no loser, and then reports the current slot" \
+	lagging_node_reports_current_slot
 ok "no-ops, a membership change, a trim and a restart do not move the last value" \
 	other_slots_do_not_count
 ok "a retry gets the first outcome, or an unknown one" retry_gets_first_outcome

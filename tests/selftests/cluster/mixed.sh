@@ -68,6 +68,12 @@ keeps_slots_for_old_host() {
 		is 1500 eval 'px 1 learn kv --raw | grep -c ^value'
 }
 
+trim_spares_claim_of_old_host() {
+	px 1 claim set kv indexer "$(chosen 1)" && sleep 1 && stop_node 1 && values 2 10 &&
+		refuses 2 "its claim indexer needs them" px 2 trim kv "$(chosen 2)" --all &&
+		start_node 1 3 && px 1 -t 20 wait kv ready
+}
+
 begin "mode basic with retain"
 options="--mode basic --retain 100"
 use previous 1 2 && use new 3
@@ -76,6 +82,7 @@ ok "conditions and reads are current on each host" take_turns
 ok "they stay so when the new hosts are a majority" eval 'switch 2 new && take_turns'
 ok "a new host reads while only the old one gets its packets" reads_through_old_host
 ok "the new hosts keep the slots that the old one misses" keeps_slots_for_old_host
+ok "their trim refuses the slots that the old one has claimed" trim_spares_claim_of_old_host
 
 for option in "$default_security" --insecure; do
 	begin "two hosts of the previous release and a new one, ${option%% *}"
