@@ -198,6 +198,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		.need = r->newest.majority,
 		.voter = !!(r->newest.voters & paxos_bit(r->self)),
 		.damaged = r->repair.count + (paxos_faulty_blocked(r) != 0),
+		.diverged = r->history.diverged,
 		.log_format = r->table.log_format,
 		.peers = r->members,
 	};

@@ -162,7 +162,7 @@ static int pick_table_source(const struct paxos_replica *r)
 	for (n = 1; n <= r->members; n++) {
 		i = (r->install.peer + n) % r->members;
 		if (i != r->self && paxos_in_contact(r, i) && !peer_refuses(r, i) &&
-		    r->peer[i].commit >= r->install.slot) {
+		    r->peer[i].commit >= r->install.slot && paxos_history_allows_snapshot(r, i)) {
 			if (r->peer[i].commit > r->install.slot && !paxos_is_unresponsive(r, i))
 				return i;
 			if (other < 0)

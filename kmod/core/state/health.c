@@ -123,8 +123,11 @@ bool paxos_health_works(const struct paxos_replica *r, unsigned int i)
 		return false;
 	if (i == r->self)
 		return !paxos_removed(r) && !paxos_health_lag(r, i);
-	return paxos_linked(r, i) && !peer->fresh && !peer->forgotten &&
-	       !(r->crosscheck.dissenters & paxos_bit(i)) && !paxos_health_lag(r, i);
+	if (!paxos_linked(r, i) || peer->fresh || peer->forgotten)
+		return false;
+	/* After the verdict of rule 16, a difference is this node's fault. */
+	return r->history.diverged ||
+	       (!(r->crosscheck.dissenters & paxos_bit(i)) && !paxos_health_lag(r, i));
 }
 
 /* Could member @i vote on a new value now? */

@@ -5,7 +5,8 @@
  * Busy nodes are rarely at the same slot, so each node remembers its recent checksums, and those at
  * *milestones*, which reach much further back.  A fork begins where restored nodes have started, so
  * it keeps those of the first slots after its start too.  It compares a peer's sample as soon as it
- * has delivered that slot.  membership/crosscheck.c decides which side of a difference continues.
+ * has delivered that slot.  A node that is too far behind for those checksums fetches its own last
+ * value again, and compares that.  membership/crosscheck.c decides which side continues.
  *
  * This file owns @r->history and the @history of each peer.  It runs for each delivered slot, HELLO
  * and tick.
@@ -124,6 +125,78 @@ u64 paxos_history_report(const struct paxos_replica *r, int to)
 		return r->history.diverged | PAXOS_HISTORY_DIVERGED;
 	return to >= 0 ? r->peer[to].history.found : 0;
 }
+
+/* ---- taking slots or a snapshot from a peer ---- */
+
+/* Its commit index is reported late, so allow for twice the distance. */
+static bool is_far_ahead(const struct paxos_replica *r, unsigned int member)
+{
+	return r->peer[member].commit > r->commit + PAXOS_HISTORY_RECENT / 2;
+}
+
+/* The slot that this node must fetch from @member and compare, before any later one; 0: none. */
+u64 paxos_history_to_compare(const struct paxos_replica *r, unsigned int member)
+{
+	const struct paxos_peer *peer = &r->peer[member];
+	const struct paxos_slot *own;
+
+	if (!is_far_ahead(r, member) || peer->history.matched || peer->trim >= r->table.last_value)
+		return 0;
+	own = paxos_slot_at(r, r->table.last_value);
+	return own && !own->faulty ? own->slot : 0;
+}
+
+/* @member has restarted, perhaps from a restored disk. */
+void paxos_history_on_session(struct paxos_replica *r, u8 member)
+{
+	r->peer[member].history.matched = false;
+}
+
+/* Returns true if the LEARNT @m has that slot.  A value that @from has lost is no evidence. */
+bool paxos_history_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	u64 slot = paxos_history_to_compare(r, from);
+	struct paxos_peer *peer = &r->peer[from];
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+
+	if (!slot || !paxos_message_next(m, &cursor, &item) || item.slot != slot)
+		return false;
+	peer->history.matched =
+		item.flags & PAXOS_ITEM_FAULTY ||
+		paxos_entry_mark(&item.entry) == paxos_entry_mark(&paxos_slot_at(r, slot)->entry);
+	if (!peer->history.matched) {
+		peer->history.found = slot;
+		peer->hello_due = true;
+		paxos_history_update(r);
+	}
+	return true;
+}
+
+/*
+ * A snapshot replaces this node's log uncompared.  That is too risky if a peer has another history,
+ * or if the others may have been rolled back: they have lost state, and the rest is no quorum.
+ */
+bool paxos_history_allows_snapshot(const struct paxos_replica *r, unsigned int member)
+{
+	unsigned int i;
+
+	if (r->peer[member].history.matched)
+		return true;
+	for (i = 0; r->history.disputing && i < r->members; i++)
+		if (r->history.disputing & paxos_bit(i) && paxos_in_contact(r, i))
+			return false;
+	return !r->peer[member].forgotten || paxos_health_quorum(r);
+}
+
+/* In those cases, a node also appends only to a log that can be compared. */
+bool paxos_history_allows_learn(const struct paxos_replica *r, unsigned int member)
+{
+	return !is_far_ahead(r, member) || paxos_history_allows_snapshot(r, member) ||
+	       paxos_history_to_compare(r, member);
+}
+
+/* ---- the verdict ---- */
 
 /* The replay has ended, so every HELLO that this node accepts is later than its last slot. */
 void paxos_history_start(struct paxos_replica *r)

@@ -25,6 +25,7 @@ struct paxos_peer_history {
 	struct paxos_history_sample awaited;	/* for a slot that this node has not delivered */
 	u64 found;			/* the lowest slot where this node found a difference */
 	u64 reported;			/* the same from the peer's last HELLO; 0: none */
+	bool matched;			/* in this session, it has had this node's last value */
 	bool diverged;			/* it has accepted that a majority differs from it */
 };
 
@@ -48,6 +49,11 @@ struct paxos_history_sample paxos_history_own(const struct paxos_replica *r);
 u64 paxos_history_report(const struct paxos_replica *r, int to);
 void paxos_history_on_hello(struct paxos_replica *r, u8 from,
 			    const struct paxos_history_sample *sample, u64 reported);
+u64 paxos_history_to_compare(const struct paxos_replica *r, unsigned int member);
+void paxos_history_on_session(struct paxos_replica *r, u8 member);
+bool paxos_history_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+bool paxos_history_allows_snapshot(const struct paxos_replica *r, unsigned int member);
+bool paxos_history_allows_learn(const struct paxos_replica *r, unsigned int member);
 void paxos_history_update(struct paxos_replica *r);
 void paxos_history_tick(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_history_record(struct paxos_replica *r, struct paxos_effects *fx);

@@ -28,6 +28,7 @@ static struct lab *fork_c(struct kunit *test, u32 own, u32 others)
 {
 	struct lab *lab = lab_start_led(test);
 
+	lab->serving = true;
 	learn_alone(lab, C, "c", own);
 	lab_power_cut(lab, C);
 	lab_power_cut(lab, A);
@@ -146,6 +147,79 @@ static void a_node_that_resumes_leaves_no_gap_in_its_numbers(struct kunit *test)
 	lab_restart(lab, leader);
 	lab_live(lab, 6000);
 	KUNIT_EXPECT_EQ(test, log_find(lab, node, "x"), 1);
+}
+
+/* C returns far behind A and B, which have lost their checksums of its slots. */
+static struct lab *fork_far(struct kunit *test)
+{
+	struct lab *lab;
+	u8 node;
+
+	lab_skip_in_guest(test);
+	lab = fork_c(test, 1, PAXOS_HISTORY_RECENT / 2 + 100);
+	for (node = A; node <= B; node++) {
+		memset(replica(lab, node)->history.recent, 0, sizeof(u32) * PAXOS_HISTORY_RECENT);
+		memset(replica(lab, node)->history.early, 0, sizeof(u32) * PAXOS_HISTORY_RECENT);
+		replica(lab, node)->peer[C].history = (struct paxos_peer_history) {};
+	}
+	return lab;
+}
+
+static void trim(struct lab *lab, u8 node, u64 slot)
+{
+	lab_trim(lab, node, slot, 1);
+	lab_write(lab, node);
+}
+
+static void expect_log_kept(struct lab *lab)
+{
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(lab->test, lab_view(lab, C)->snapshot, 0ull);
+	lab_install(lab, C, 1000, 2);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(lab->test, replica(lab, C)->delivered, 2ull);
+}
+
+static void a_node_far_behind_compares_its_last_value(struct kunit *test)
+{
+	struct lab *lab = fork_far(test);
+
+	expect_log_kept(lab);
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, C)->diverged);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->tolerance, 0);
+}
+
+static void one_difference_prevents_a_snapshot_from_another_peer(struct kunit *test)
+{
+	struct lab *lab = fork_far(test);
+
+	trim(lab, A, 1000);
+	expect_log_kept(lab);
+}
+
+static void one_difference_prevents_appending_uncompared_slots(struct kunit *test)
+{
+	struct lab *lab = fork_far(test);
+
+	trim(lab, A, 2);
+	replica(lab, A)->snapshot.trimmed_us = 0;
+	lab_tick(lab, A, 25);
+	lab->cut[A] = paxos_bit(C);
+	lab_live(lab, 3000);
+	lab->cut[A] = 0;
+	expect_log_kept(lab);
+}
+
+static void peers_that_were_rolled_back_supply_no_snapshot(struct kunit *test)
+{
+	struct lab *lab = fork_far(test);
+	u8 node;
+
+	for (node = A; node <= B; node++) {
+		trim(lab, node, 1000);
+		paxos_mark_forgotten(replica(lab, node), C + 1);
+	}
+	expect_log_kept(lab);
 }
 
 static struct lab *start_five(struct kunit *test)
@@ -662,6 +736,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_salvage_ends_the_verdict),
 	KUNIT_CASE(two_nodes_wait_for_the_third),
 	KUNIT_CASE(a_node_that_resumes_leaves_no_gap_in_its_numbers),
+	KUNIT_CASE(a_node_far_behind_compares_its_last_value),
+	KUNIT_CASE(one_difference_prevents_a_snapshot_from_another_peer),
+	KUNIT_CASE(one_difference_prevents_appending_uncompared_slots),
+	KUNIT_CASE(peers_that_were_rolled_back_supply_no_snapshot),
 	KUNIT_CASE(a_difference_in_the_newest_slot_stops_no_other_node),
 	KUNIT_CASE(a_node_that_has_diverged_stops_nobody),
 	KUNIT_CASE(a_salvage_ends_a_verdict_that_names_a_later_slot),

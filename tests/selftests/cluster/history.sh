@@ -2,13 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # Disks return to an earlier state while the host that could notice is down, and the group chooses
 # other values for its slots.  That host stops, and keeps its log.  Needs virtual time.
-. ./enroll-lib.sh
+. ./cluster/fork-lib.sh
 
-start_hosts() { local i; for i; do on "$i" up "$(conf "$i")" || return; done; }
-stop_hosts() { local i; for i; do px "$i" down kv || return; done; }
-copy_disk() { dd if="$1" of="$2" bs=1M "$3=direct" 2>/dev/null; } # from to iflag|oflag
-take_images() { local i; for i; do copy_disk "$(raw_of "$i")" "/tmp/image$i" iflag || return; done; }
-restore_images() { local i; for i; do copy_disk "/tmp/image$i" "$(raw_of "$i")" oflag || return; done; }
 led_by_1() { new_group --size 16M >/dev/null && settled 3 1 2 3 >/dev/null && lead 1; }
 
 # The two histories get the values b and c, which differ in one bit.
@@ -57,7 +52,7 @@ saves_its_log() {
 is_replaced() {
 	local command
 	command=$(advice "join with a blank") && stop_hosts 1 && blank 4 || return
-	command=${command/DEVICE/$(disk_of 4)} && command=${command/OTHER_HOST/10.1.0.2}
+	command=${command/DEVICE/$(disk_of 4)}
 	# shellcheck disable=SC2086 # several words
 	on 1 ${command#paxosctl } && settled 3 1 2 3 && put 1 d && same_logs 3
 }
@@ -69,18 +64,24 @@ one_restored() { # the command that rolls host 2 back
 }
 
 is_recovered() {
-	has_stopped 1 && is "paxosctl recover $(conf 1)" advice "continue alone" && stop_hosts 1 2 3 &&
+	has_stopped 1 && stop_hosts 1 2 3 &&
 		on 1 recover "$(conf 1)" --force && put 1 d && px 1 status kv --check &&
 		is "a a b b d d" eval "px 1 learn kv --raw | cut -d' ' -f2 | xargs"
 }
 
-# Host 1 would skip ahead, and lose its values, if the others could not compare them.
-short_branch() {
-	led_by_1 && take_images 2 3 && put 1 b && stop_hosts 2 3 1 && restore_images 2 3 &&
-		start_hosts 2 3 && values 2 5000 && sleep 1 && px 2 trim kv 4000 --all --force &&
-		sed -i 's/^\[group\]/&\nretain = 100/' "$(conf 1)" && start_hosts 1 && has_stopped 1 &&
+restart() { stop_hosts "$@" && start_hosts "$@" && px "$1" -t 20 wait kv ready; }
+trim_others() { px 2 trim kv 4000 --all --force && sleep 1; }
+
+# Host 1 would skip ahead or append the others' slots, if it took itself for lagging.
+short_branch() { # a command before the images are restored, and one before host 1 returns
+	led_by_1 && take_images 2 3 && $1 && put 1 b && stop_hosts 2 3 1 && restore_images 2 3 &&
+		start_hosts 2 3 && values 2 5000 && sleep 1 && eval "$2" &&
+		sed -i 's/^\[group\]/&\nretain = 100/' "$(conf 1)" && start_hosts 1 && sleep 3 &&
 		is $'first b\nsecond b' px 1 learn kv --local --raw
 }
+
+# Host 1 knows later incarnations of both.  No checksum or slot is left to compare.
+known_rollback() { short_branch "restart 2 3" "trim_others && restart 2 3" && is_state 1 no-quorum forgotten; }
 
 # Its unanswered datagrams make the hosts survey their links.
 running_leader() {
@@ -108,7 +109,12 @@ ok "the advised command saves that log" saves_its_log
 ok "the next one replaces the node, and all checks pass" is_replaced
 if thorough; then
 	begin "a short branch"
-	ok "it is noticed and kept, although the restored hosts are 5,000 slots ahead" short_branch
+	ok "it is noticed and kept, although the restored hosts have trimmed 4,000 slots" \
+		eval 'short_branch true trim_others && has_verdict 1'
+	begin "a short branch, and a restart"
+	ok "it is noticed by its last value" eval 'short_branch true "restart 2 3" && has_verdict 1'
+	begin "a short branch, a trim and a restart"
+	ok "it is kept, because the other hosts are known to be rolled back" known_rollback
 	begin "a leader that has kept running"
 	ok "it stops, and no host blames a link" running_leader
 	begin "one restored disk"
