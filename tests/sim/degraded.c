@@ -51,6 +51,9 @@ void degraded_link(struct sim *sim)
 	follower = sim_one_of(sim, others);
 	if (!sim_quorum(sim, recover_members(sim) & ~(1u << follower)))
 		return;
+	/* A node that still hears its leader takes a detour only through a voter. */
+	if (sim->config.size_limits && !(others & history_newest(sim)->voters & ~(1u << follower)))
+		return;
 	fault_did(FAULT_LINK);
 	failed[follower][leader] = directions & 1;
 	failed[leader][follower] = directions & 2;

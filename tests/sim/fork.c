@@ -11,8 +11,8 @@
 #include "sim.h"
 
 #define VOTERS_MAX	5u
+#define RETAIN		100u
 #define BUSY_ROUNDS	64u
-#define BUSY_VALUES	(BUSY_ROUNDS * 4 * VOTERS_MAX)	/* more than those rounds propose */
 
 static u32 branch_values(struct sim *sim)
 {
@@ -55,20 +55,78 @@ static void extend_log(struct node *node, u32 values)
 	recover_run(sim, sim->now_us + SECOND_US + 2 * recover_election_us(sim), NULL);
 }
 
-/* A control: a node restarts while one voter is as far behind as a rolled-back one could be. */
+/* Restart nodes of @nodes at random, while HELLOs and the types in @lost are sometimes dropped. */
+static void restart_some(struct sim *sim, u32 nodes, u32 lost)
+{
+	struct node *node;
+	u32 round;
+
+	for (round = sim_between(sim, 1, 4); round; round--) {
+		node = any_of(sim, nodes);
+		sim->network.lost_types = lost;
+		incident_stop(node);
+		incident_start(node);
+		incident_wait(sim, sim_between(sim, 1, 4));
+		sim->network.lost_types = sim_below(sim, 2) << PAXOS_HELLO;
+		recover_run(sim, sim->now_us + sim_below(sim, recover_election_us(sim)), NULL);
+	}
+	sim->network.lost_types = 0;
+}
+
+/* A control: nodes restart while one voter is as far behind as a rolled-back one could be. */
 static void lag_far(struct sim *sim, u32 majority, u32 odd)
 {
-	struct node *lagging = any_of(sim, odd), *node = any_of(sim, majority);
+	struct node *lagging = any_of(sim, odd);
 
 	incident_stop(lagging);
-	extend_log(node, PAXOS_HISTORY_RECENT);
+	extend_log(any_of(sim, majority), PAXOS_HISTORY_RECENT);
 	sim->network.lost_types = 1u << PAXOS_LEARN;
 	incident_start(lagging);
-	incident_stop(node);
-	incident_start(node);
-	incident_wait(sim, 4);
-	sim->network.lost_types = 0;
+	restart_some(sim, majority, 1u << PAXOS_LEARN);
 	recover_expect(sim, "after a voter has lagged far");
+}
+
+static void cut_between(struct sim *sim, u32 from, u32 to, bool cut)
+{
+	u32 i, k;
+
+	for_each_node(i, from)
+		for_each_node(k, to)
+			sim->network.cut[i][k] = cut;
+}
+
+/*
+ * A control: a learner replaces one of three voters.  It and another voter fall far behind before
+ * their replies let the change go on, so the lagging nodes are a majority of the new voters.
+ */
+static void replace_while_lagging(struct sim *sim)
+{
+	u32 voters = recover_members(sim), ahead, behind;
+	struct node *node = any_of(sim, voters), *old, *learner;
+	u64 call;
+
+	incident_add_learner(sim);
+	recover_expect(sim, "after a learner has joined");
+	learner = any_of(sim, recover_members(sim) & ~voters);
+	old = any_of(sim, voters & ~id_bit(node->id));
+	ahead = id_bit(node->id) | id_bit(old->id);
+	behind = recover_members(sim) & ~ahead;
+	cut_between(sim, behind, ahead, true);
+	call = model_call(node, CALL_MEMBER, 0);
+	model_call_at(sim, call)->change = admin_change_of(PAXOS_MEMBER_REPLACE, old->id,
+							   learner->id);
+	node_take_call(node, call);
+	recover_run(sim, sim->now_us + 1500ull * sim->config.heartbeat_ms, NULL);
+	cut_between(sim, ahead, behind, true);
+	node->flood = PAXOS_HISTORY_RECENT;
+	node_run(node);
+	recover_run(sim, sim->now_us + sim_below(sim, 4 * recover_election_us(sim)), NULL);
+	sim->network.lost_types = 1u << PAXOS_LEARN;
+	faults_split(sim, 0);
+	incident_wait(sim, 1);
+	restart_some(sim, ahead, 1u << PAXOS_LEARN);
+	recover_change(sim, PAXOS_MEMBER_REPLACE, old->id, learner->id);
+	extend_log(node, 1);
 }
 
 /* Leave the @odd nodes down, with values that the running @majority has never seen. */
@@ -94,6 +152,61 @@ static void roll_back(struct sim *sim, u32 majority, u32 odd)
 	}
 	sim->forked = true;
 	fault_did(FAULT_FORK);
+}
+
+static bool trim_through(struct node *node, u64 slot)
+{
+	u64 call = model_call(node, CALL_TRIM, 0);
+
+	model_call_at(node->sim, call)->slot = slot;
+	return slot <= node->trimmed || incident_call(node, call)->state == CALL_CHOSEN;
+}
+
+/*
+ * The majority keeps only one kind of evidence about the odd nodes' @last slot.  A restart loses
+ * the checksums of its first slots, and a trim loses the entries.
+ */
+static void lose_evidence(struct sim *sim, u32 majority, u64 fork, u64 last)
+{
+	bool trims = sim_below(sim, 2);
+	u32 i;
+
+	if (last >= sim->model.top || (trims && last - fork >= PAXOS_HISTORY_RECENT))
+		return;
+	for_each_node(i, majority) {
+		if (trims && !trim_through(sim->node[i], sim_between(sim, last, sim->model.top)))
+			sim_fail(sim, "liveness: n%u cannot trim", i + 1);
+		if (trims)
+			continue;
+		incident_stop(sim->node[i]);
+		incident_start(sim->node[i]);
+	}
+	recover_expect(sim, "after the majority has trimmed or restarted");
+}
+
+/* Wait, while the @odd nodes have retain.  Without it, they install a snapshot if they need one. */
+static void wait_with_retain(struct sim *sim, u32 nodes, u32 odd)
+{
+	u64 until_us = sim->now_us + 4 * recover_election_us(sim);
+	struct paxos_view view;
+	struct node *node;
+	u32 i;
+
+	while (sim->now_us < until_us) {
+		for_each_node(i, nodes) {
+			node = sim->node[i];
+			if (node->state != NODE_UP)
+				continue;
+			node->trimmer.kept.retain = odd >> i & 1 ? RETAIN : 0;
+			trimmer_look(node, &view);
+			if (trimmer_ready(node))
+				paxos_trimming_next(&node->trimmer.rules, node_clock_us(node));
+			trimmer_submit(node);
+		}
+		recover_run(sim, sim->now_us + 1000ull * sim->config.heartbeat_ms, NULL);
+	}
+	for_each_node(i, nodes)
+		sim->node[i]->trimmer.kept = (struct trimmer_kept) {};
 }
 
 static void start_odd(struct sim *sim, u32 odd)
@@ -168,11 +281,13 @@ static void restart_alone(struct node *node)
 	faults_split(node->sim, 0);
 }
 
-static void stay_stopped(struct node *node)
+static void stay_stopped(struct node *node, u64 last)
 {
 	struct sim *sim = node->sim;
 
 	expect_stopped(node);
+	if (node->delivered > last || node->trimmed > last)
+		sim_fail(sim, "rule 16: n%u has extended or discarded its history", node->id);
 	restart_alone(node);
 	if (!incident_trim(node))
 		sim_fail(sim, "rule 16: n%u cannot trim", node->id);
@@ -184,11 +299,16 @@ static void stay_stopped(struct node *node)
 void fork_run(struct sim *sim)
 {
 	u32 voters = sim_below(sim, 4) ? 3 : VOTERS_MAX, odd = 0, majority, i;
+	u64 fork, last;
 
 	/* A trim for lack of space would record the peers' positions, so that rule 10 applies. */
 	if (sim->config.small_ring || sim->config.unequal_disks || !sim->model.checked_from)
 		return;
 	incident_resize(sim, voters);
+	if (voters == 3 && !sim_below(sim, 6)) {
+		replace_while_lagging(sim);
+		return;
+	}
 	majority = recover_members(sim);
 	for_each_node(i, ((1u << sim->nodes) - 1) & ~majority)
 		admin_retire(sim, sim->node[i]);
@@ -199,26 +319,35 @@ void fork_run(struct sim *sim)
 	if (!sim_below(sim, 8))
 		lag_far(sim, majority, odd);
 	extend_log(any_of(sim, majority), 1);
+	fork = sim->model.top;
 	roll_back(sim, majority, odd);
+	last = any_of(sim, odd)->delivered;
 	extend_log(any_of(sim, majority), branch_values(sim));
-	/* A slot that only some peers still remember stops an odd node, but not durably. */
-	if (any_of(sim, odd)->delivered + PAXOS_HISTORY_RECENT - sim->model.top < BUSY_VALUES)
-		extend_log(any_of(sim, majority), BUSY_VALUES);
+	if (!sim_below(sim, 3))
+		extend_log(any_of(sim, majority), PAXOS_HISTORY_RECENT);
+	if (sim_below(sim, 3))
+		lose_evidence(sim, majority, fork, last);
 	trace(sim, "the odd nodes return to a log of %llu slots",
 	      (unsigned long long)sim->model.top);
-	/* One node alone that is far behind looks like any node that lags. */
-	if (voters == 3 && any_of(sim, odd)->delivered < sim->model.top + PAXOS_HISTORY_RECENT &&
-	    !sim_below(sim, 4))
+	/*
+	 * One node alone that is far behind looks like any node that lags.  The standoff restarts
+	 * the majority, which leaves no evidence after a trim.
+	 */
+	if (voters == 3 && last < sim->model.top + PAXOS_HISTORY_RECENT &&
+	    any_of(sim, majority)->trimmed < last && !sim_below(sim, 4))
 		stand_off(sim, majority, odd);
 	else if (sim_below(sim, 3))
 		keep_busy(sim, majority, odd);
 	else
 		start_odd(sim, odd);
-	incident_wait(sim, 4);
+	if (last < sim->model.top && sim_below(sim, 2))
+		wait_with_retain(sim, majority | odd, odd);
+	else
+		incident_wait(sim, 4);
 	for_each_node(i, majority)
 		expect_ordered(sim->node[i]);
 	for_each_node(i, odd)
-		stay_stopped(sim->node[i]);
+		stay_stopped(sim->node[i], last);
 	health_check(sim);
 	for_each_node(i, odd)
 		recover_change(sim, PAXOS_MEMBER_REMOVE, i + 1, 0);

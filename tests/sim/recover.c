@@ -50,7 +50,21 @@ u32 recover_members(struct sim *sim)
 /* Are enough voters sound, of each configuration in force, to go on? */
 bool recover_possible(struct sim *sim)
 {
-	return !sim->blocked && sim_quorum(sim, usable_nodes(sim));
+	return !sim->excuse && sim_quorum(sim, usable_nodes(sim));
+}
+
+/* Look for a reason why the group need not recover.  Some count only once it is @stuck. */
+bool recover_is_excused(struct sim *sim, bool stuck)
+{
+	if (sim->excuse)
+		return true;
+	if (!recover_possible(sim))
+		sim->excuse = "too many voters are lost";
+	else if (stuck && misled(sim))
+		sim->excuse = "a node recorded the disk of a duplicate id before the bootstrap";
+	else if (stuck && harm_unbearable(sim))
+		sim->excuse = "a value is lost, and too many disks are corrupt";
+	return sim->excuse;
 }
 
 /* Is every member present, with a disk that would survive a restart? */
@@ -236,8 +250,7 @@ void recover_expect(struct sim *sim, const char *when)
 	probe(sim);
 	if (recover_run(sim, sim->now_us + patience_us, recovered))
 		return;
-	sim->blocked = !recover_possible(sim) || misled(sim) || harm_unbearable(sim);
-	if (!sim->blocked)
+	if (!recover_is_excused(sim, true))
 		sim_fail(sim,
 			 "liveness: %s, %llu calls are unanswered or logs differ after %llu election timeouts",
 			 when, (unsigned long long)sim->model.pending,
@@ -324,8 +337,7 @@ static void stay_calm(struct sim *sim)
 /* Run one further check, unless the group has legitimately lost its quorum. */
 static void check_if(struct sim *sim, bool wanted, void (*check)(struct sim *sim))
 {
-	sim->blocked = !recover_possible(sim);
-	if (wanted && !sim->blocked)
+	if (!recover_is_excused(sim, false) && wanted)
 		check(sim);
 }
 

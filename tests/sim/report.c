@@ -29,7 +29,9 @@ void tally_add(struct tally *tally, u64 seed, const struct verdict *verdict)
 {
 	tally->seeds++;
 	tally->failed += !verdict->passed;
-	tally->excused += verdict->excused;
+	tally->excused += !!verdict->excuse;
+	if (verdict->excuse)
+		printf("seed %llu is excused: %s\n", (unsigned long long)seed, verdict->excuse);
 	tally->deliveries += verdict->deliveries;
 	tally->steps += verdict->steps;
 	tally->slots += verdict->slots;

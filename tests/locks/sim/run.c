@@ -320,14 +320,13 @@ bool run_progress(struct sim *sim)
 	while ((node = laggard(sim)) && sim->now_us < until_us && recover_possible(sim))
 		run_for(sim, POLL_US);
 	sim->recovered_us = sim->now_us;
-	sim->blocked = !recover_possible(sim) || (node && harm_unbearable(sim));
-	if (node && !sim->blocked)
+	if (!recover_is_excused(sim, node) && node)
 		sim_fail(sim, "progress: n%u has %u grants and slot %llu of %llu; 0x%x have requests",
 			 node->id, cluster.host[node->index].grants,
 			 (ull)cluster.host[node->index].machine.slot, (ull)sim->model.top,
 			 check_nodes_with_rows());
-	lock_counts[COUNT_RECOVERIES] += !sim->blocked;
-	return !sim->blocked;
+	lock_counts[COUNT_RECOVERIES] += !sim->excuse;
+	return !sim->excuse;
 }
 
 /* ---- a leader failure ---- */

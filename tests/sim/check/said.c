@@ -357,6 +357,18 @@ static void say_highest(struct node *node, u64 highest)
 					 node->id, (ull)slot);
 }
 
+/* Until its history is compared, a node that returns from a fork may promise for later slots. */
+static void count_forked_promise(struct node *node, const struct paxos_message *m)
+{
+	struct ballot_model *b;
+
+	if (!node->sim->forked || m->type != PAXOS_PROMISE)
+		return;
+	b = find_ballot(node->sim, m->ballot);
+	if (b)
+		b->promised[node->index] = m->slot;
+}
+
 /* A body leaves the node now. */
 void model_send(struct node *node, const struct paxos_message *m)
 {
@@ -366,8 +378,10 @@ void model_send(struct node *node, const struct paxos_message *m)
 		sim_fail(sim, "n%u speaks after its disk failed", node->id);
 	if (node->stopped)
 		say_nothing(node, m->type);
-	if (node->forked)
+	if (node->forked) {
+		count_forked_promise(node, m);
 		return;
+	}
 	/* Whose disk is another, knows nothing of it: it may ask for votes, which nobody hears. */
 	if (node->mute && !node->forgotten &&
 	    (m->type == PAXOS_PREVOTE || m->type == PAXOS_PREPARE))

@@ -315,16 +315,19 @@ static bool expect_progress(struct sim *sim, const char *check)
 	do {
 		run_for(sim, POLL_US);
 		node = laggard(sim, &asked);
-		sim->blocked |= !sim_quorum(sim, healthy_members(sim)) &&
-				(users.small || !recover_possible(sim));
-	} while (node && sim->now_us < until_us && !sim->blocked);
-	sim->blocked |= node && (harm_unbearable(sim) || attempts_filled_journal(node) ||
-				 attempts_cost_quorum(sim));
+		if (!sim_quorum(sim, healthy_members(sim)) &&
+		    (users.small || !recover_possible(sim)))
+			sim->excuse = "too many voters are lost, or have too small a journal";
+	} while (node && sim->now_us < until_us && !sim->excuse);
+	if (node && !sim->excuse && harm_unbearable(sim))
+		sim->excuse = "a value is lost, and too many disks are corrupt";
+	if (node && !sim->excuse && (attempts_filled_journal(node) || attempts_cost_quorum(sim)))
+		sim->excuse = "interrupted checkpoints have filled a journal";
 	trace_machines(sim);
-	if (node && !sim->blocked)
+	if (node && !sim->excuse)
 		sim_fail(sim, "%s: n%u is stuck in phase %u with error %d", check, node->id,
 			 drivers.of[node->index].told.phase, drivers.of[node->index].told.error);
-	return !sim->blocked;
+	return !sim->excuse;
 }
 
 /* One checkpoint may still be due, and each node may begin it. */
