@@ -37,7 +37,8 @@ struct paxos_update {
 
 /**
  * enum paxos_machine_phase - how current the state is
- * @PAXOS_MACHINE_DETACHED: the group does not run on this host, or cannot be used
+ * @PAXOS_MACHINE_DETACHED: the group does not run on this host, cannot be used, or has yet to
+ *	deliver the slots that were applied before its restart
  * @PAXOS_MACHINE_RESTORING: the state is older than the log, and awaits a checkpoint
  * @PAXOS_MACHINE_STALE: the machine is catching up, or a fault keeps updates from taking effect
  * @PAXOS_MACHINE_READY: the machine has caught up, and lags by a few election timeouts at most.
@@ -63,7 +64,8 @@ enum paxos_machine_phase {
  * @error: 0, or a fault that `paxosctl status` and the kernel log explain.  -EOPNOTSUPP: the group
  *	lacks `kernel = machine`; -ESTALE: it has another log than the one that was applied, or a
  *	checkpoint has left the outcome of pending updates unknown, which halts the machine;
- *	-EMEDIUMTYPE: another application wrote that log; -EPROTONOSUPPORT: a newer module did;
+ *	-EXDEV: the node has stopped for good, because the majority has another history;
+ *	-EMEDIUMTYPE: another application wrote the log; -EPROTONOSUPPORT: a newer module did;
  *	-EFBIG: @state_max is too large for a journal; -EOVERFLOW: a state exceeds @state_max;
  *	-ENOSPC: no checkpoint fits; -ENODATA: the log has none; or a callback's or a read's error
  * @node: this node's id; 0 while detached

@@ -149,6 +149,7 @@ static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, 
 		return NULL;
 	}
 	kref_init(&machine->refs);
+	ratelimit_default_init(&machine->errors);
 	machine->queue = ops->parse ? paxos_storage_workqueue : paxos_callback_workqueue;
 	INIT_WORK(&machine->work, paxos_driver_run);
 	init_waitqueue_head(&machine->wait);

@@ -27,7 +27,7 @@ struct call {
 	struct paxos_request request;
 	struct list_head node;		/* in the machine's @calls or @answered */
 	struct paxos_machine *machine;
-	enum sm_lane lane;
+	enum sm_lane lane;		/* SM_LANES: the barrier of admission.c */
 };
 
 /* Never 0. */
@@ -161,6 +161,21 @@ static bool make_claim(struct paxos_machine *machine)
 	return true;
 }
 
+static bool find_end_of_log(struct paxos_machine *machine)
+{
+	struct call *call = alloc_call(machine);
+
+	if (!call) {
+		paxos_admission_answer(machine, -ENOMEM, 0, now_ms());
+		return false;
+	}
+	call->lane = SM_LANES;
+	call->request.kind = PAXOS_KIND_BARRIER;
+	call->request.timeout_ms = PAXOS_TIMEOUT_DEFAULT_MS;
+	make_call(machine, call);
+	return true;
+}
+
 /* Returns true if there were any. */
 static bool make_requests(struct paxos_machine *machine)
 {
@@ -213,9 +228,13 @@ static void take_answers(struct paxos_machine *machine)
 	list_splice_init(&machine->answered, &answered);
 	spin_unlock_irq(&machine->lock);
 	list_for_each_entry_safe(call, next, &answered, node) {
+		const struct paxos_request *request = &call->request;
+
 		/* A silenced machine may have no buffers. */
-		if (call->request.kind != PAXOS_KIND_CLAIM_SET && !machine->silenced)
-			sm_answer(&machine->sm, call->lane, call->request.error, call->request.slot,
+		if (call->lane == SM_LANES)
+			paxos_admission_answer(machine, request->error, request->slot, now_ms());
+		else if (request->kind != PAXOS_KIND_CLAIM_SET && !machine->silenced)
+			sm_answer(&machine->sm, call->lane, request->error, request->slot,
 				  now_ms());
 		free_call(machine, call);
 	}
@@ -243,9 +262,9 @@ void paxos_driver_detach(struct paxos_machine *machine)
 	spin_unlock(&group->link.lock);
 	paxos_engine_wake(group);
 	paxos_group_drop(group);
-	machine->at = (struct paxos_attachment) {};
 	/* A group that has ended has answered every request. */
 	take_answers(machine);
+	machine->at = (struct paxos_attachment) {};
 	sm_detach(&machine->sm);
 }
 
@@ -267,35 +286,6 @@ static void attach(struct paxos_machine *machine)
 	paxos_driver_wake(machine);
 }
 
-/* Does @log contain everything that was applied?  A salvaged log may. */
-static bool continues(const struct paxos_machine *machine, const struct paxos_log_identity *log)
-{
-	u64 slot = sm_depends_on(&machine->sm);
-	unsigned int i;
-
-	for (i = 0; i < log->ancestors; i++)
-		if (!memcmp(log->ancestor[i].id, machine->log, sizeof(machine->log)))
-			return slot <= log->ancestor[i].through;
-	return !slot || !memcmp(log->id, machine->log, sizeof(machine->log));
-}
-
-/* A log has no identity before its first slot, which in mode basic needs a barrier. */
-static noinline void admit(struct paxos_machine *machine)
-{
-	struct paxos_attachment *at = &machine->at;
-	struct paxos_log_identity log;
-
-	if (sm_is_raw(&machine->sm) ? !paxos_group_has_owner(at->group) :
-				      at->group->kernel != PAXOS_KERNEL_MACHINE) {
-		at->refusal = -EOPNOTSUPP;
-	} else if (!paxos_group_identity(at->group, &log)) {
-		at->admitted = continues(machine, &log);
-		at->refusal = at->admitted ? 0 : -ESTALE;
-	}
-	if (at->admitted)
-		memcpy(machine->log, log.id, sizeof(machine->log));
-}
-
 static void follow_group(struct paxos_machine *machine)
 {
 	struct paxos_attachment *at = &machine->at;
@@ -310,9 +300,8 @@ static void follow_group(struct paxos_machine *machine)
 	}
 	if (at->views == READ_ONCE(at->group->link.views))
 		return;
-	if (!at->admitted)
-		admit(machine);
-	if (!at->admitted && (at->refusal || machine->sm.slot))
+	paxos_admission_begin(machine);
+	if (!at->admission.admitted && (at->admission.refusal || sm_depends_on(&machine->sm)))
 		return;
 	link = &at->group->link;
 	spin_lock(&link->lock);
@@ -328,44 +317,66 @@ bool paxos_driver_must_pause(struct sm *sm)
 	return READ_ONCE(machine->closed) || time_after_eq(jiffies, machine->run_end);
 }
 
+/*
+ * Like paxos_learners_read(), but @value has no length unless the slot is delivered as a value.
+ * The mutex is released meanwhile.  If the machine is closed then, the result is -ESHUTDOWN.
+ */
+int paxos_driver_read(struct paxos_machine *machine, u64 slot, struct paxos_value *value,
+		      u64 *first)
+{
+	struct paxos_group *group = machine->at.group;
+	struct paxos_chosen chosen;
+	int err;
+
+	kref_get(&group->refs);
+	mutex_unlock(&machine->mutex);
+	cond_resched();
+	err = paxos_learners_read(group, slot, &chosen, first);
+	mutex_lock(&machine->mutex);
+	paxos_group_drop(group);
+	if (READ_ONCE(machine->closed)) {
+		if (!err)
+			paxos_buf_put(chosen.entry.value.buf);
+		return -ESHUTDOWN;
+	}
+	if (err)
+		return err;
+	*value = chosen.entry.value;
+	if (chosen.type != PAXOS_ENTRY_VALUE)
+		value->length = 0;
+	return 0;
+}
+
 /* Apply some slots, and return true if there may be more.  The machine may be closed meanwhile. */
 static bool learn(struct paxos_machine *machine)
 {
-	struct paxos_group *group = machine->at.group;
 	struct sm *sm = &machine->sm;
-	struct paxos_chosen chosen;
 	bool more = true, resumed = sm->offset;
+	struct paxos_value value;
 	u64 slot, first;
 	int i, err;
 
 	machine->run_end = jiffies + msecs_to_jiffies(RUN_MS);
-	kref_get(&group->refs);
 	for (i = 0; i < SLOTS_PER_RUN && more && !sm_is_halted(sm); i++) {
 		slot = sm->next;
-		mutex_unlock(&machine->mutex);
-		cond_resched();
-		err = paxos_learners_read(group, slot, &chosen, &first);
-		mutex_lock(&machine->mutex);
-		if (READ_ONCE(machine->closed) || err == PAXOS_NOT_YET || err == -ESHUTDOWN)
-			more = false;
-		else if (err == -ESTALE)
+		err = paxos_driver_read(machine, slot, &value, &first);
+		if (err == PAXOS_NOT_YET || err == -ESHUTDOWN)
+			return false;
+		if (err == -ESTALE) {
 			sm_trimmed(sm, first);
-		else if (err)
+		} else if (err) {
 			more = !sm_fail(sm, SM_FAULT_READ, err);
-		else
-			more = sm_apply(sm, chosen.entry.value.data,
-					chosen.type == PAXOS_ENTRY_VALUE ?
-					chosen.entry.value.length : 0);
-		if (!err)
-			paxos_buf_put(chosen.entry.value.buf);
-		/* The engine wakes the machine again for any later slot. */
-		if (!err && sm->next > READ_ONCE(group->link.announced))
-			more = false;
+		} else {
+			/* The engine wakes the machine again for any later slot. */
+			more = sm_apply(sm, value.data, value.length) &&
+			       sm->next <= READ_ONCE(machine->at.group->link.announced);
+			paxos_admission_note(machine, slot, value.data, value.length);
+			paxos_buf_put(value.buf);
+		}
 		/* Nothing is saved or proposed within a batch, so some runs must end after one. */
 		if (more && (paxos_driver_must_pause(sm) || (resumed && !sm->offset)))
 			break;
 	}
-	paxos_group_drop(group);
 	return more && !sm_is_halted(sm);
 }
 
@@ -377,16 +388,15 @@ static noinline void report(struct paxos_machine *machine, const struct paxos_ma
 		.ready = info->phase == PAXOS_MACHINE_READY, .applied = info->slot,
 	};
 
-	if (machine->at.refusal)
-		strscpy(report.error, machine->at.refusal == -ESTALE ?
+	if (machine->at.admission.refusal)
+		strscpy(report.error, machine->at.admission.refusal == -ESTALE ?
 			"its state is from another log; export it, since a reload discards it" :
 			"the group needs the setting kernel = machine on all hosts",
 			sizeof(report.error));
 	else if (sm_explain(&machine->sm, report.error, sizeof(report.error)))
 		report.no_space = sm_lacks_space(&machine->sm);
-	if (info->error && info->error != machine->told.error)
-		pr_warn_ratelimited("group %s: %s: %s\n", machine->name, machine->sm.ops.name,
-				    report.error);
+	if (info->error && info->error != machine->told.error && __ratelimit(&machine->errors))
+		pr_warn("group %s: %s: %s\n", machine->name, machine->sm.ops.name, report.error);
 	if (!sm_is_raw(&machine->sm))
 		paxos_reports_set_machine(machine->at.group, &report);
 	machine->at.reported_ms = now_ms();
@@ -397,7 +407,7 @@ static void tell_group(struct paxos_machine *machine, const struct paxos_machine
 	struct paxos_machine_link *link = &machine->at.group->link;
 	const struct sm *sm = &machine->sm;
 
-	WRITE_ONCE(link->trim, machine->at.admitted ? sm_trim_point(sm) : 0);
+	WRITE_ONCE(link->trim, machine->at.admission.admitted ? sm_trim_point(sm) : 0);
 	WRITE_ONCE(link->works, sm_works(sm));
 	WRITE_ONCE(link->eager, sm_is_raw(sm) || sm->reading.began_ms);
 	if (info->phase != machine->told.phase || info->error != machine->told.error ||
@@ -409,13 +419,14 @@ static void tell_group(struct paxos_machine *machine, const struct paxos_machine
 static bool exchange(struct paxos_machine *machine)
 {
 	struct sm_shared *shared = &machine->sm.shared;
+	int refusal = machine->at.admission.refusal;
 	bool more;
 
 	spin_lock_irq(&machine->lock);
 	more = sm_exchange(&machine->sm);
-	if (machine->at.refusal) {
-		shared->info.error = machine->at.refusal;
-		shared->refusal = machine->at.refusal;
+	if (refusal) {
+		shared->info.error = refusal;
+		shared->refusal = refusal;
 	}
 	machine->running = false;
 	spin_unlock_irq(&machine->lock);
@@ -429,11 +440,13 @@ static bool run(struct paxos_machine *machine)
 	bool more, requests;
 
 	follow_group(machine);
-	more = machine->at.admitted && learn(machine);
+	more = machine->at.admission.admitted ? learn(machine) : paxos_admission_compare(machine);
 	if (READ_ONCE(machine->closed))
 		return false;
 	take_input(machine);
 	requests = make_requests(machine);
+	if (!more && paxos_admission_next_barrier(&machine->at.admission, now_ms()))
+		requests |= find_end_of_log(machine);
 	more |= exchange(machine);
 	if (requests)
 		paxos_engine_wake(machine->at.group);

@@ -5,17 +5,18 @@
 
 #include <linux/kref.h>
 #include <linux/mutex.h>
+#include <linux/ratelimit.h>
 #include <linux/wait.h>
 #include <linux/workqueue.h>
 
+#include "admission.h"
 #include "sm.h"
 
 /* A machine's state for one start of its group.  It is zero while there is no group. */
 struct paxos_attachment {
 	struct paxos_group *group;	/* with a reference */
 	u64 views;			/* of the link, when the last one was taken */
-	bool admitted;			/* the group's settings and log were checked */
-	int refusal;			/* the error from that check */
+	struct paxos_admission admission;
 	bool claimed;			/* this node's claim as a server was requested */
 	u64 reported_ms;		/* time of the last report */
 };
@@ -41,7 +42,8 @@ struct paxos_machine {
 	struct mutex mutex;
 	unsigned long run_end;		/* in jiffies */
 	struct paxos_attachment at;
-	u8 log[16];			/* the identity of the log that was applied */
+	struct paxos_applied applied;
+	struct ratelimit_state errors;	/* so that other machines cannot hide its own */
 	struct paxos_machine_info told;	/* what the caller was last told */
 	struct sm sm;
 	struct sm_request request;
@@ -49,6 +51,8 @@ struct paxos_machine {
 };
 
 void paxos_driver_run(struct work_struct *work);
+int paxos_driver_read(struct paxos_machine *machine, u64 slot, struct paxos_value *value,
+		      u64 *first);
 void paxos_driver_propose(struct paxos_machine *machine, const struct paxos_group *group);
 bool paxos_driver_is_answered(const struct paxos_group *group);
 bool paxos_driver_must_pause(struct sm *sm);

@@ -370,6 +370,10 @@ int sm_explain(const struct sm *sm, char *text, size_t size)
 	}
 	if (!sm->view.members)
 		return 0;
+	if (sm->view.diverged) {
+		snprintf(text, size, "its state follows a log that the majority does not have");
+		return -EXDEV;
+	}
 	if (sm->space.too_small) {
 		snprintf(text, size, PAXOS_MACHINE_TOO_SMALL "; the state needs %llu MiB%s",
 			 sm->space.too_small, (unsigned long long)(sm_space_needed(sm) >> 20),

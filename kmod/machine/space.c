@@ -43,6 +43,7 @@ void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basi
 	view->serves = node->state == PAXOS_STATE_OK &&
 		       (node->leader || basic ||
 			node->reason_code == PAXOS_REASON_LEADER_UNREACHABLE);
+	view->diverged = node->diverged;
 	view->leader = node->leader;
 	view->durable = port_min(node->durable, node->delivered);
 	view->commit = node->commit;
