@@ -149,8 +149,8 @@ struct paxos_lock_detail {
  * @PAXOS_LOCK_RESTORING: it is searching the log for a checkpoint, and lists no entries
  * @PAXOS_LOCK_FOREIGN: the log holds the data of another application
  * @PAXOS_LOCK_TOO_NEW: the log has an entry that needs a newer paxos_lock.ko
- * @PAXOS_LOCK_STOPPED: the group has ended or was detached, its log is unreadable, or the node
- *	was removed
+ * @PAXOS_LOCK_STOPPED: the group has ended or was detached, its log is unreadable or differs from
+ *	the majority's, or the node was removed
  */
 enum paxos_lock_health {
 	PAXOS_LOCK_CURRENT,
