@@ -47,7 +47,8 @@ CASE(restart_the_kept_log_follows_the_state)
 	expect(surplus((struct space) { .size = 100 * MIB }), SLOTS(36 * MIB));
 	expect(space_surplus(&(struct space) { 0 }, "libpaxos", &status, 5000), 5000);
 	status.retain = SLOTS(150 * MIB);
-	expect(surplus((struct space) { 0 }), SLOTS(50 * MIB));
+	expect(surplus((struct space) { 0 }), 0);
+	status.retain = 0;
 	status.claims = 1;
 	status.claim[0] = (struct ipc_claim) { "reader", 6000 };
 	expect(surplus((struct space) { 0 }), 6000);

@@ -282,7 +282,7 @@ CASE(a_large_state_is_not_saved_for_every_trim)
 	start_all();
 	write_bytes_through(a, 20 * CAPACITY);
 	require(a->saves >= 2 && a->saves <= 4);
-	require(a->process.written < 22 * CAPACITY && disk_count(&a->process.disk) <= 3);
+	require(a->process.written < 22 * CAPACITY && disk_count(&a->process.disk) <= 4);
 }
 
 CASE(a_transfer_survives_a_bad_network)

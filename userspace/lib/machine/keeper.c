@@ -40,6 +40,9 @@ void keeper_claim(struct paxos *paxos)
 	/* A snapshot that the application has rejected does not count as saved. */
 	uint64_t slot = paxos->trial.rejections ? paxos->stored.slot : machine_saved(paxos);
 
+	/* Nor does a state that may belong to another history. */
+	if (fingerprint_waits(paxos))
+		slot = claim ? claim->slot : 0;
 	if (paxos->directory && (!claim || claim->slot != slot) &&
 	    paxos->now_us >= paxos->keeper.claim_us)
 		session_request(paxos->session, LINK_CLAIM, slot, MACHINE_COMMAND_MS);
@@ -257,6 +260,9 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 
 	if (paxos->keeper.missing)
 		return true;
+	/* Only a trim is urgent enough to save a state that may belong to another history. */
+	if (!paxos->fingerprint.confirmed && !goal)
+		return false;
 	/* A restart could not continue from the directory. */
 	if (!keeper_extensible(paxos) && needed && (exists || status->first > 1))
 		return true;

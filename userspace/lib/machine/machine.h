@@ -13,6 +13,7 @@
 #include "../snapshot/space.h"
 #include "../snapshot/trash.h"
 #include "backup.h"
+#include "fingerprint.h"
 #include "marker.h"
 #include "pace.h"
 #include "stored.h"
@@ -23,6 +24,11 @@
 #define MACHINE_RETRY_US 1000000	/* after a file error */
 #define MACHINE_TEXT_MAX 512
 #define SAVE_TAIL "tail.saving"
+/* For a state that does not belong to the log.  The second takes the directory. */
+#define ADVICE_SNAPSHOT \
+	"If another host has the state, move the directory aside; otherwise save it with paxosctl backup --offline, and import that into a new group"
+#define ADVICE_STORAGE \
+	"If another host has the state, move the storage and %s aside; otherwise see paxos_position(3)"
 
 extern const struct entry_format machine_format;
 
@@ -186,6 +192,7 @@ struct paxos {
 	struct sender sender;
 	struct receiver receiver;
 	struct replica replica;
+	struct fingerprint fingerprint;
 	struct view view;
 	struct reads reads;
 	struct recovery recovery;
@@ -231,7 +238,8 @@ static inline uint64_t machine_saved(const struct paxos *paxos)
 /* True if requests may use the state. */
 static inline bool machine_serves(const struct paxos *paxos)
 {
-	return paxos->recovery.running && paxos->verify.phase == VERIFY_IDLE;
+	return paxos->recovery.running && paxos->fingerprint.confirmed &&
+	       paxos->verify.phase == VERIFY_IDLE;
 }
 
 #define __printf(a, b) __attribute__((format(printf, a, b)))

@@ -55,6 +55,10 @@ static void on_entry(void *context, uint64_t slot, const void *value, size_t siz
 
 	if (slot == 1 && !identify(paxos))
 		return;
+	if (!fingerprint_allows(&paxos->fingerprint, slot)) {
+		recovery_begin(paxos);
+		return;
+	}
 	paxos->view.growth += SLOT_BYTES + size;
 	replica_apply(paxos, slot, value, size);
 	save_guard_storage(paxos);
@@ -89,7 +93,11 @@ void machine_value_failed(void *context, void *request, int error, const char *w
 static void on_answered(void *context, enum link_command command, int error, uint64_t slot,
 			const char *why)
 {
-	if (command == LINK_BARRIER)
+	struct paxos *paxos = context;
+
+	if (command == LINK_BARRIER && paxos->fingerprint.asking)
+		fingerprint_answered(paxos, error, slot);
+	else if (command == LINK_BARRIER)
 		reads_answered(context, error, slot);
 	else if (command == LINK_INSTALLED)
 		recovery_installed(context, error, slot);
@@ -113,6 +121,7 @@ static void on_restarted(void *context)
 	paxos->keeper.trimmed = 0;
 	paxos->reporter.due_us = 0;
 	reads_restart(&paxos->reads);
+	fingerprint_restart(&paxos->fingerprint);
 	recovery_begin(paxos);
 }
 
@@ -243,6 +252,8 @@ static void run_tasks(struct paxos *paxos)
 		recovery_begin(paxos);
 	if (!paxos->recovery.running)
 		recovery_step(paxos);
+	else if (fingerprint_check(paxos) == -EAGAIN)
+		recovery_begin(paxos);
 	verify_step(paxos);
 	if (paxos->fatal)
 		return;
@@ -284,6 +295,7 @@ void machine_process(struct paxos *paxos, int timeout_ms)
 		run_tasks(paxos);
 	else if (!paxos->fatal)
 		submitter_step(paxos);
+	fingerprint_store(paxos);
 	if (paxos->fatal)
 		fail_all(paxos);
 	else

@@ -71,7 +71,7 @@ static int check_history(struct paxos *paxos)
 
 	if (why)
 		return machine_fail(paxos, -EXDEV,
-				    "%s/" STORE_SNAPSHOT " %s. If another host has the state, move the directory aside; otherwise save it with paxosctl backup --offline, and import that into a new group",
+				    "%s/" STORE_SNAPSHOT " %s. " ADVICE_SNAPSHOT,
 				    paxos->directory, why);
 	/* The tail is a copy of the log, so it loses the slots that the salvage discarded. */
 	if (snap->end.size && mismatch(paxos, snap->header.log, snap->end.last)) {
@@ -172,7 +172,9 @@ static void help_node(struct paxos *paxos, uint64_t needed)
 	} else if (paxos->now_us >= paxos->recovery.retry_us) {
 		receiver_stop(&paxos->receiver);
 		paxos->recovery.activity = "installing the snapshot";
-		session_request(paxos->session, LINK_INSTALLED, durable, MACHINE_COMMAND_MS);
+		session_request(paxos->session, LINK_INSTALLED,
+				fingerprint_skip_point(&paxos->fingerprint, needed, durable),
+				MACHINE_COMMAND_MS);
 	}
 }
 
@@ -255,7 +257,7 @@ void recovery_step(struct paxos *paxos)
 		paxos->recovery.activity = "waiting for the identity of the log";
 		return;
 	}
-	if (stored_check(paxos) || check_history(paxos))
+	if (stored_check(paxos) || check_history(paxos) || fingerprint_check(paxos))
 		return;
 	/* Any state has just been shown to come from this log. */
 	if (!replica->applied && !machine_saved(paxos) && !recovery_owns_log(paxos))
@@ -270,6 +272,8 @@ void recovery_step(struct paxos *paxos)
 		return;
 	if (recovery_needed(paxos))
 		help_node(paxos, wanted > status->snapshot ? wanted : status->snapshot);
+	else if (fingerprint_waits(paxos))
+		paxos->recovery.activity = FINGERPRINT_WAITING;
 	else if (awaited > replica->applied && awaited > snap->header.slot)
 		await_import(paxos);
 	else if (replica->applied < paxos->store.durable.last)

@@ -68,6 +68,7 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 
 	if (slot <= replica->applied)
 		return 0;
+	fingerprint_note(paxos, slot, value, size);
 	reporter_applying(&paxos->reporter, slot, 0);
 	error = batch_open(&batch, &paxos->outbox, &replica->parts, slot, value, size);
 	if (error) {

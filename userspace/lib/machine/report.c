@@ -136,6 +136,8 @@ bool machine_ready(const struct paxos *paxos, char *why, size_t size)
 	else if (paxos->replica.applied < paxos->recovery.ready_slot)
 		snprintf(why, size, "replaying the log: slot %" PRIu64 " of %" PRIu64,
 			 paxos->replica.applied, paxos->recovery.ready_slot);
+	else if (!paxos->fingerprint.confirmed)
+		snprintf(why, size, FINGERPRINT_WAITING);
 	else if (paxos->verify.quarantined)
 		verify_describe_quarantine(&paxos->verify, why, size);
 	else if (waits_for_peers(paxos))

@@ -325,7 +325,7 @@ int stored_check(struct paxos *paxos)
 	}
 	if (match != HISTORY_SAME)
 		return machine_fail(paxos, -EXDEV,
-				    "the application's storage %s. If another host has the state, move the storage and %s aside; otherwise see paxos_position(3)",
+				    "the application's storage %s. " ADVICE_STORAGE,
 				    match == HISTORY_FOREIGN ? "belongs to a different log" :
 				    "has values that a salvage discarded", paxos->directory);
 	return stored->started ? 0 : start(paxos);
