@@ -35,6 +35,7 @@
 #define QUICK_MS 20		/* between checks while requests are waiting */
 #define SLOW_MS 500
 #define RESCUE_MS 10000
+#define CATCHING_UP "the snapshot cannot be verified until this node catches up"
 
 static struct {
 	bool verified;
@@ -134,10 +135,30 @@ static void admit(const struct log_status *status)
 	switch_announce();
 }
 
+/*
+ * A node that skipped to the data's own slot would have no entry to compare it with.  If the peers
+ * still have such entries, the node therefore skips only to a slot before them.
+ */
+static bool fetches_last_entries(const struct log_status *status)
+{
+	uint64_t slot = run.slot > SOURCE_RECENT ? run.slot - SOURCE_RECENT : 0, wanted = 0;
+
+	if (slot < status->snapshot)
+		slot = status->snapshot;
+	if (!status->needs_snapshot || slot < status->chosen || slot >= run.slot ||
+	    slot > snapshot_slot() || guard.trusted == run.slot)
+		return false;
+	return !log_snapshot_installed(slot, &wanted) || wanted;
+}
+
 static void examine(const struct log_status *status)
 {
 	enum verdict verdict = verify(source_of_data(), status);
 
+	if (verdict == VERDICT_VALID && fetches_last_entries(status)) {
+		wait_because(CATCHING_UP);
+		return;
+	}
 	if (guard.trusted == run.slot && (verdict == VERDICT_UNDECIDED ||
 					  (verdict == VERDICT_PENDING && guard.vouched) ||
 					  (verdict == VERDICT_AHEAD && run.slot <= status->chosen)))
@@ -147,7 +168,7 @@ static void examine(const struct log_status *status)
 		admit(status);
 		break;
 	case VERDICT_PENDING:
-		wait_because("the snapshot cannot be verified until this node catches up");
+		wait_because(CATCHING_UP);
 		break;
 	case VERDICT_UNDECIDED:
 		if (wait_because("the log entries needed to verify the snapshot are gone"))
