@@ -162,6 +162,12 @@ bool peer_differs(const struct ipc_peer *peer)
 	return peer->member && peer->reason_code == PAXOS_REASON_HISTORY_DIFFERS;
 }
 
+bool others_agree(const struct ipc_status *status)
+{
+	return status->reason_code == PAXOS_REASON_HISTORY_DIFFERS &&
+	       voters_able(status) > status->voters / 2u;
+}
+
 bool group_degraded(const struct ipc_status *status)
 {
 	for (unsigned int i = 0; i < status->peers; i++)
@@ -244,6 +250,11 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 				 status->quorum.tolerance);
 	if (peers_unknown(status))
 		return strcpy(text, "this node's disk hangs, so it cannot tell whether the other voters work");
+	if (others_agree(status)) {
+		snprintf(text + used, GROUP_HEALTH_MAX - used,
+			 "; the other nodes agree with each other, and this node's log differs");
+		return text;
+	}
 	if (disconnected_voters(status, voters))
 		used += snprintf(text + used, GROUP_HEALTH_MAX - used,
 				 "; nodes %s cannot all reach each other", voters);

@@ -21,6 +21,8 @@ bool peer_awaits_admission(const struct ipc_status *status, const struct ipc_pee
 const char *peer_role(const struct ipc_status *status, const struct ipc_peer *peer);
 /* Is @peer a member whose log has other values than this node's, or than the other voters'? */
 bool peer_differs(const struct ipc_peer *peer);
+/* This node's log differs, and a majority of the voters works without it. */
+bool others_agree(const struct ipc_status *status);
 /* The HEALTH column of member list and peer list. */
 const char *peer_listed_health(const struct ipc_peer *peer);
 /* The HEALTH column of status and top. */

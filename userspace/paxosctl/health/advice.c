@@ -213,10 +213,11 @@ void applications_advise_snapshot(json_t *list, const struct ipc_status *status)
 
 void applications_advise_keep(json_t *list, const struct ipc_status *status)
 {
-	if (log_is_reserved(status))
-		return;
 	for (struct application app = { 0 }; application_next(status, &app);)
-		say(list, "keep the directories of application '%s' on all hosts: a disk lacks the trimmed slots%s",
-		    app.name, app.replica->saved ? "" :
-		    ", and this host lacks the state, so prefer the disk of a host that has it");
+		if (app.in_log)
+			say(list, "leave the state machine's module loaded: it continues if the log has all that it has applied");
+		else if (!log_is_reserved(status))
+			say(list, "keep the directories of application '%s' on all hosts: a disk lacks the trimmed slots%s",
+			    app.name, app.replica->saved ? "" :
+			    ", and this host lacks the state, so prefer the disk of a host that has it");
 }
