@@ -95,6 +95,8 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 		paxos_pending_delivered(r, chosen, first, fx);
 	r->delivered++;
 	paxos_history_note(r);
+	if (chosen->type == PAXOS_ENTRY_VALUE)
+		paxos_history_note_value(&r->history, at);
 	at->position = r->delivered_bytes;
 	r->delivered_bytes += at->entry.value.length;
 	if (chosen->type == PAXOS_ENTRY_CONFIG || r->delivered + 1 == paxos_newest_governs(r))

@@ -38,6 +38,7 @@ void paxos_history_jump(struct paxos_replica *r)
 {
 	memset(r->history.recent, 0, sizeof(r->history.recent));
 	memset(r->history.early, 0, sizeof(r->history.early));
+	r->history.value_slot = 0;
 	memset(r->history.milestone, 0, sizeof(r->history.milestone));
 	paxos_history_note(r);
 }
@@ -138,17 +139,16 @@ static bool is_far_ahead(const struct paxos_replica *r, unsigned int member)
 u64 paxos_history_to_compare(const struct paxos_replica *r, unsigned int member)
 {
 	const struct paxos_peer *peer = &r->peer[member];
-	const struct paxos_slot *own;
 
-	if (!is_far_ahead(r, member) || peer->history.matched || peer->trim >= r->table.last_value)
+	if (!is_far_ahead(r, member) || peer->history.asked || peer->trim >= r->history.value_slot)
 		return 0;
-	own = paxos_slot_at(r, r->table.last_value);
-	return own && !own->faulty ? own->slot : 0;
+	return r->history.value_slot;
 }
 
 /* @member has restarted, perhaps from a restored disk. */
 void paxos_history_on_session(struct paxos_replica *r, u8 member)
 {
+	r->peer[member].history.asked = false;
 	r->peer[member].history.matched = false;
 }
 
@@ -162,9 +162,10 @@ bool paxos_history_on_learnt(struct paxos_replica *r, const struct paxos_message
 
 	if (!slot || !paxos_message_next(m, &cursor, &item) || item.slot != slot)
 		return false;
-	peer->history.matched =
-		item.flags & PAXOS_ITEM_FAULTY ||
-		paxos_entry_mark(&item.entry) == paxos_entry_mark(&paxos_slot_at(r, slot)->entry);
+	peer->history.asked = true;
+	if (item.flags & PAXOS_ITEM_FAULTY)
+		return true;
+	peer->history.matched = paxos_id_equal(&item.entry.id, &r->history.value_id);
 	if (!peer->history.matched) {
 		peer->history.found = slot;
 		peer->hello_due = true;

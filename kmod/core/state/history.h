@@ -4,6 +4,7 @@
 #define _PAXOS_CORE_HISTORY_H
 
 #include "../replica.h"
+#include "slots.h"
 
 #ifndef PAXOS_HISTORY_RECENT
 #define PAXOS_HISTORY_RECENT	4096u	/* consecutive slots whose checksums a node remembers */
@@ -25,7 +26,8 @@ struct paxos_peer_history {
 	struct paxos_history_sample awaited;	/* for a slot that this node has not delivered */
 	u64 found;			/* the lowest slot where this node found a difference */
 	u64 reported;			/* the same from the peer's last HELLO; 0: none */
-	bool matched;			/* in this session, it has had this node's last value */
+	bool asked;			/* it has sent this node's last value in this session */
+	bool matched;			/* intact, and it was the same */
 	bool diverged;			/* it has accepted that a majority differs from it */
 };
 
@@ -37,10 +39,19 @@ struct paxos_history {
 	u64 disputed_us;		/* when the last of them was found */
 	u64 diverged;			/* a majority differs by this slot; 0: none ever did */
 	u64 started, started_us;	/* the last slot after the replay, and that time */
+	u64 value_slot;			/* of the last value that was delivered; 0: none */
+	struct paxos_proposal_id value_id;
 	u32 recent[PAXOS_HISTORY_RECENT];		/* by slot */
 	u32 early[PAXOS_HISTORY_RECENT];		/* by slot - @started */
 	u32 milestone[PAXOS_HISTORY_MILESTONES];	/* by slot / PAXOS_HISTORY_STEP */
 };
+
+static inline void paxos_history_note_value(struct paxos_history *history,
+					    const struct paxos_slot *at)
+{
+	history->value_slot = at->faulty ? 0 : at->slot;
+	history->value_id = at->entry.id;
+}
 
 void paxos_history_note(struct paxos_replica *r);
 void paxos_history_start(struct paxos_replica *r);

@@ -150,16 +150,17 @@ static void a_node_that_resumes_leaves_no_gap_in_its_numbers(struct kunit *test)
 }
 
 /* C returns far behind A and B, which have lost their checksums of its slots. */
-static struct lab *fork_far(struct kunit *test)
+static struct lab *fork_far(struct kunit *test, u32 own)
 {
 	struct lab *lab;
 	u8 node;
 
 	lab_skip_in_guest(test);
-	lab = fork_c(test, 1, PAXOS_HISTORY_RECENT / 2 + 100);
+	lab = fork_c(test, own, own + PAXOS_HISTORY_RECENT / 2 + 100);
 	for (node = A; node <= B; node++) {
 		memset(replica(lab, node)->history.recent, 0, sizeof(u32) * PAXOS_HISTORY_RECENT);
 		memset(replica(lab, node)->history.early, 0, sizeof(u32) * PAXOS_HISTORY_RECENT);
+		replica(lab, node)->history.milestone[1] = 0;
 		replica(lab, node)->peer[C].history = (struct paxos_peer_history) {};
 	}
 	return lab;
@@ -173,16 +174,19 @@ static void trim(struct lab *lab, u8 node, u64 slot)
 
 static void expect_log_kept(struct lab *lab)
 {
+	u64 delivered = replica(lab, C)->delivered;
+
 	lab_live(lab, 3000);
 	KUNIT_EXPECT_EQ(lab->test, lab_view(lab, C)->snapshot, 0ull);
-	lab_install(lab, C, 1000, 2);
+	lab_install(lab, C, delivered + 1000, 2);
 	lab_live(lab, 3000);
-	KUNIT_EXPECT_EQ(lab->test, replica(lab, C)->delivered, 2ull);
+	KUNIT_EXPECT_EQ(lab->test, replica(lab, C)->delivered, delivered);
 }
 
+/* So many no-ops follow that value that it has left the memory. */
 static void a_node_far_behind_compares_its_last_value(struct kunit *test)
 {
-	struct lab *lab = fork_far(test);
+	struct lab *lab = fork_far(test, 1100);
 
 	expect_log_kept(lab);
 	KUNIT_EXPECT_TRUE(test, lab_view(lab, C)->diverged);
@@ -191,7 +195,7 @@ static void a_node_far_behind_compares_its_last_value(struct kunit *test)
 
 static void one_difference_prevents_a_snapshot_from_another_peer(struct kunit *test)
 {
-	struct lab *lab = fork_far(test);
+	struct lab *lab = fork_far(test, 1);
 
 	trim(lab, A, 1000);
 	expect_log_kept(lab);
@@ -199,7 +203,7 @@ static void one_difference_prevents_a_snapshot_from_another_peer(struct kunit *t
 
 static void one_difference_prevents_appending_uncompared_slots(struct kunit *test)
 {
-	struct lab *lab = fork_far(test);
+	struct lab *lab = fork_far(test, 1);
 
 	trim(lab, A, 2);
 	replica(lab, A)->snapshot.trimmed_us = 0;
@@ -212,7 +216,7 @@ static void one_difference_prevents_appending_uncompared_slots(struct kunit *tes
 
 static void peers_that_were_rolled_back_supply_no_snapshot(struct kunit *test)
 {
-	struct lab *lab = fork_far(test);
+	struct lab *lab = fork_far(test, 1);
 	u8 node;
 
 	for (node = A; node <= B; node++) {
