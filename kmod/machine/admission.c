@@ -71,6 +71,16 @@ static bool is_comparing(const struct paxos_admission *admission)
 	return admission->next && !admission->admitted && !admission->refusal;
 }
 
+static bool is_damaged(struct paxos_machine_link *link)
+{
+	bool damaged;
+
+	spin_lock(&link->lock);
+	damaged = link->view.damaged;
+	spin_unlock(&link->lock);
+	return damaged;
+}
+
 /* Compare one slot, and return true if that was possible.  The machine may be closed meanwhile. */
 bool paxos_admission_compare(struct paxos_machine *machine)
 {
@@ -82,10 +92,13 @@ bool paxos_admission_compare(struct paxos_machine *machine)
 	if (!is_comparing(admission))
 		return false;
 	err = paxos_driver_read(machine, slot, &value, &first);
-	if (err == -ESTALE)
-		advance(machine, first);
+	/* A corrupt value may be lost for good, unless this machine writes a checkpoint. */
+	if (err == -ESTALE || (err == -EAGAIN && is_damaged(&machine->at.group->link))) {
+		advance(machine, max(first, slot + 1));
+		return true;
+	}
 	if (err)
-		return err == -ESTALE;
+		return false;
 	if (matches(&machine->applied, slot, value.data, value.length))
 		advance(machine, slot + 1);
 	else

@@ -44,6 +44,7 @@ void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basi
 		       (node->leader || basic ||
 			node->reason_code == PAXOS_REASON_LEADER_UNREACHABLE);
 	view->diverged = node->diverged;
+	view->damaged = node->damaged;
 	view->leader = node->leader;
 	view->durable = port_min(node->durable, node->delivered);
 	view->commit = node->commit;

@@ -18,6 +18,7 @@ struct sm_member {
 struct sm_view {
 	bool serves;			/* the node takes part in a group that can choose values */
 	bool diverged;			/* its log differs from the majority's, for good */
+	bool damaged;			/* a corrupt slot awaits its repair */
 	bool raw;			/* the group lacks "kernel = machine" */
 	bool trim_due;			/* half of its space for values is used */
 	bool scarce;			/* all of that space is used */

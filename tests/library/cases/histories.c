@@ -58,6 +58,27 @@ static void expect_refusal_and_rebuild(void)
 	start(a);
 }
 
+static void trim_peers(uint64_t slot)
+{
+	for (struct host *host = b; host <= c; host++) {
+		catch_up(host);
+		expect(finish(host_snapshot(host)), 0);
+		world_run(SECOND);
+		node_trim(node_of(host), slot);
+	}
+}
+
+/* Host a has a snapshot of the whole log, and its program is stopped. */
+static void save_and_close(void)
+{
+	start_all();
+	write_bytes_through(b, 16 * KIB);
+	catch_up(a);
+	expect(finish(host_snapshot(a)), 0);
+	world_run(SECOND);
+	host_close(a);
+}
+
 CASE(history_a_snapshot_is_refused_if_the_log_has_other_values)
 {
 	save_on_a_branch();
@@ -96,11 +117,7 @@ CASE(history_is_compared_although_the_node_needs_a_snapshot)
 	host_close(a);
 	roll_back(40 * KIB);
 	start(b);
-	for (struct host *host = b; host <= c; host++) {
-		expect(finish(host_snapshot(host)), 0);
-		world_run(SECOND);
-		node_trim(node_of(host), 2);
-	}
+	trim_peers(2);
 	/* The audit of its skip would restore the snapshot on a log that is trimmed completely. */
 	a->tampered = true;
 	expect_refusal();
@@ -121,4 +138,54 @@ CASE(history_a_snapshot_from_before_the_branch_is_used)
 	roll_back(40 * KIB);
 	start(a);
 	expect(a->restores, 1);
+}
+
+CASE(history_a_snapshot_that_is_fetched_during_the_comparison_is_used)
+{
+	save_and_close();
+	node_stop(node_of(a));
+	node_replace(node_of(a));
+	node_of(a)->knows_log = true;
+	node_of(a)->lag_us = 1000 * SECOND;
+	node_start(node_of(a), 0);
+	expect(host_open(a), 0);
+	world_run(SECOND);
+	write_bytes_through(b, 32 * KIB);
+	trim_peers(group.chosen);
+	node_of(a)->lag_us = 0;
+	catch_up(a);
+}
+
+CASE(history_a_corrupt_slot_is_not_compared)
+{
+	save_and_close();
+	for (struct host *host = a; host <= c; host++)
+		node_of(host)->corrupt = group.chosen;
+	start(a);
+}
+
+/* Host b needs a snapshot before it can vote, and c is down. */
+CASE(history_a_state_beyond_the_log_is_not_sent_to_form_a_quorum)
+{
+	struct ipc_lineage lineage = group.lineage;
+
+	group.capacity = 4 * MIB;
+	for (int i = 0; i < 900; i++)
+		group_append(NULL, 0, 0, 0);
+	save_on_a_branch();
+	host_close(a);
+	world_salvage(c);
+	group.lineage = lineage;
+	node_of(a)->durable = group.chosen;
+	node_of(a)->trim = group.chosen;
+	node_of(a)->freed = group.chosen;
+	for (struct host *host = a; host <= b; host++) {
+		node_of(host)->knows_log = true;
+		node_start(node_of(host), 0);
+	}
+	world_run(SECOND);
+	expect(host_open(a), 0);
+	expect(host_open(b), 0);
+	world_run(10 * SECOND);
+	require(!a->restores && !b->restores && !host_info(b).saved);
 }

@@ -37,9 +37,11 @@ void fingerprint_note(struct paxos *paxos, uint64_t slot, const void *value, siz
 {
 	struct fingerprint *fingerprint = &paxos->fingerprint;
 
-	if (slot <= fingerprint->through)
+	/* After a restore, only the next value shows anything. */
+	if (slot <= fingerprint->through ||
+	    (!value && (!fingerprint->slot || slot != fingerprint->through + 1)))
 		return;
-	if (value || !fingerprint->slot || slot != fingerprint->through + 1) {
+	if (value) {
 		fingerprint->slot = slot;
 		fingerprint->hash = hash_of(value, size);
 	}
@@ -69,7 +71,7 @@ void fingerprint_open(struct paxos *paxos)
 }
 
 /* An older or missing file only weakens the comparison, so errors are ignored. */
-static void write_file(struct paxos *paxos, bool sync)
+static void write_file(struct paxos *paxos)
 {
 	struct fingerprint *fingerprint = &paxos->fingerprint;
 	unsigned char bytes[FILE_BYTES], *at;
@@ -80,25 +82,35 @@ static void write_file(struct paxos *paxos, bool sync)
 	at = write_u64(at, fingerprint->through);
 	write_u64(at, XXH64(bytes, SUMMED_BYTES, 0));
 	fingerprint->written = fingerprint->through;
-	/* A snapshot may have created the directory again. */
-	if (sync && fingerprint->fd >= 0)
-		close(fingerprint->fd);
-	if (sync || fingerprint->fd < 0)
+	if (fingerprint->fd < 0)
 		fingerprint->fd = openat(paxos->store.directory, FILE_NAME,
 					 O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fingerprint->fd >= 0 && !snap_write(fingerprint->fd, bytes, sizeof(bytes), 0) && sync)
-		fdatasync(fingerprint->fd);
+	if (fingerprint->fd >= 0)
+		snap_write(fingerprint->fd, bytes, sizeof(bytes), 0);
+}
+
+/* The file is also closed, because the next snapshot may create the directory again. */
+static void sync_file(struct fingerprint *fingerprint)
+{
+	fingerprint->synced = fingerprint->written;
+	if (fingerprint->fd < 0)
+		return;
+	fdatasync(fingerprint->fd);
+	close(fingerprint->fd);
+	fingerprint->fd = -1;
 }
 
 /* A storage can hold any slot that was applied. */
 void fingerprint_store(struct paxos *paxos)
 {
-	const struct fingerprint *fingerprint = &paxos->fingerprint;
+	struct fingerprint *fingerprint = &paxos->fingerprint;
 	uint64_t stored = paxos->options.sync ? paxos->replica.applied :
 						paxos->store.current.end.last;
 
 	if (fingerprint->written < stored && stored <= fingerprint->through)
-		write_file(paxos, fingerprint->written < paxos->store.durable.last);
+		write_file(paxos);
+	if (fingerprint->synced < machine_saved(paxos))
+		sync_file(fingerprint);
 }
 
 /* ---- the comparison ---- */
@@ -107,7 +119,7 @@ void fingerprint_restart(struct fingerprint *fingerprint)
 {
 	fingerprint->confirmed = false;
 	fingerprint->compared = 0;
-	fingerprint->has_end = false;
+	fingerprint->asked = 0;
 }
 
 /* The state is gone, or a salvage has cut the log before the fingerprint. */
@@ -117,8 +129,10 @@ static void forget(struct paxos *paxos)
 
 	fingerprint->slot = 0;
 	fingerprint->through = 0;
-	if (fingerprint->written)
-		write_file(paxos, true);
+	if (fingerprint->written) {
+		write_file(paxos);
+		sync_file(fingerprint);
+	}
 }
 
 static int refuse(struct paxos *paxos, uint64_t slot)
@@ -149,7 +163,7 @@ static int compare_entry(void *context, uint64_t slot, const void *value, size_t
 	return 0;
 }
 
-/* Slots that are trimmed cannot be compared. */
+/* Trimmed and corrupt slots cannot be compared. */
 static int compare_delivered(struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
@@ -158,18 +172,42 @@ static int compare_delivered(struct paxos *paxos)
 	uint64_t last = fingerprint->through < status->delivered ? fingerprint->through :
 								   status->delivered;
 
-	if (from <= last && session_read(paxos->session, from, last - from + 1, compare_entry, paxos))
+	if (from <= last &&
+	    session_read(paxos->session, from, last - from + 1, compare_entry, paxos) &&
+	    (paxos->fatal || !status->damaged))
 		return paxos->fatal ?: -EAGAIN;
 	fingerprint->compared = status->delivered;
 	return 0;
+}
+
+static uint64_t state_slot(const struct paxos *paxos)
+{
+	return larger(larger(paxos->replica.applied, paxos->stored.synced.slot),
+		      paxos->store.current.end.last);
+}
+
+/* A barrier shows whether the log reaches @slot only if it begins after the state has. */
+static bool knows_end(struct paxos *paxos, uint64_t slot)
+{
+	struct fingerprint *fingerprint = &paxos->fingerprint;
+
+	if (fingerprint->asking)
+		return false;
+	if (fingerprint->asked >= slot)
+		return true;
+	if (!paxos->view.status.snapshot && paxos->now_us >= fingerprint->retry_us &&
+	    !session_request(paxos->session, LINK_BARRIER, 0, BARRIER_MS)) {
+		fingerprint->asking = true;
+		fingerprint->asked = slot;
+	}
+	return false;
 }
 
 int fingerprint_check(struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
 	struct fingerprint *fingerprint = &paxos->fingerprint;
-	uint64_t slot = larger(larger(paxos->replica.applied, paxos->stored.synced.slot),
-			       paxos->store.current.end.last);
+	uint64_t slot = state_slot(paxos);
 	int error;
 
 	if (fingerprint->confirmed || !paxos->view.valid)
@@ -178,17 +216,16 @@ int fingerprint_check(struct paxos *paxos)
 	    history_match(&status->lineage, fingerprint->log, fingerprint->through) != HISTORY_SAME)
 		forget(paxos);
 	error = compare_delivered(paxos);
-	/* A node that has lost a value needs this program's snapshot to go on. */
 	if (error)
-		return paxos->fatal ?: status->snapshot ? 0 : error;
+		return error;
 	slot = larger(slot, fingerprint->through);
-	if (fingerprint->has_end && fingerprint->end < slot && status->delivered < slot)
-		return refuse(paxos, slot);
-	fingerprint->confirmed = slot <= status->delivered ||
-				 (fingerprint->has_end && fingerprint->through <= status->delivered);
-	if (!fingerprint->confirmed && !fingerprint->has_end && !fingerprint->asking &&
-	    !status->snapshot && paxos->now_us >= fingerprint->retry_us)
-		fingerprint->asking = !session_request(paxos->session, LINK_BARRIER, 0, BARRIER_MS);
+	if (slot > status->delivered) {
+		if (!knows_end(paxos, slot))
+			return 0;
+		if (fingerprint->end < slot)
+			return refuse(paxos, slot);
+	}
+	fingerprint->confirmed = fingerprint->through <= status->delivered;
 	return 0;
 }
 
@@ -197,25 +234,35 @@ void fingerprint_answered(struct paxos *paxos, int error, uint64_t slot)
 	struct fingerprint *fingerprint = &paxos->fingerprint;
 
 	fingerprint->asking = false;
-	fingerprint->has_end = !error;
+	if (error)
+		fingerprint->asked = 0;
 	fingerprint->end = slot;
 	fingerprint->retry_us = paxos->tick_us;
 	paxos->view.stale = true;
 }
 
-/* The node needs a trim, or a peer needs a snapshot before the group has a quorum. */
-static bool group_needs_program(const struct ipc_status *status)
+/*
+ * Without a quorum, the node cannot reach a fingerprint that is newer than the state.  A peer may
+ * need that state to form one.
+ */
+bool fingerprint_allows_sending(const struct paxos *paxos)
 {
+	const struct ipc_status *status = &paxos->view.status;
+	bool needed = false;
+
+	if (paxos->fingerprint.confirmed)
+		return true;
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		if (at->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED &&
-		    status->state == PAXOS_STATE_NO_QUORUM)
-			return true;
-	return journal_fills(status) || journal_full(status);
+		needed |= at->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED;
+	return needed && status->state == PAXOS_STATE_NO_QUORUM &&
+	       state_slot(paxos) <= status->delivered;
 }
 
 bool fingerprint_waits(const struct paxos *paxos)
 {
-	return !paxos->fingerprint.confirmed && !group_needs_program(&paxos->view.status);
+	const struct ipc_status *status = &paxos->view.status;
+
+	return !fingerprint_allows_sending(paxos) && !journal_fills(status) && !journal_full(status);
 }
 
 bool fingerprint_allows(const struct fingerprint *fingerprint, uint64_t slot)

@@ -11,20 +11,22 @@
 struct paxos;
 
 struct fingerprint {
-	/* Slot @slot of the log @log had a value with @hash, or none if that is 0. */
+	/* Slot @slot of the log @log had a value with @hash. */
 	uint8_t log[16];
 	uint64_t slot, hash;
 	uint64_t through;	/* the later slots through this one had no value; 0: unknown */
 
 	int fd;			/* of the file; -1: not open */
 	uint64_t written;	/* @through in the file */
+	uint64_t synced;	/* the same when that was last synced */
 
 	/* Since the group's last start: */
 	bool confirmed;		/* the state belongs to the log */
 	uint64_t compared;	/* the log through this slot does not contradict it */
 	bool asking;		/* for a barrier */
-	bool has_end;		/* it has returned @end */
-	uint64_t end, retry_us;
+	uint64_t asked;		/* the state's slot when that began; 0: none is valid */
+	uint64_t end;		/* its result */
+	uint64_t retry_us;
 };
 
 void fingerprint_open(struct paxos *paxos);
@@ -38,6 +40,8 @@ int fingerprint_check(struct paxos *paxos);
 void fingerprint_answered(struct paxos *paxos, int error, uint64_t slot);
 /* True if the state must be neither restored nor used yet. */
 bool fingerprint_waits(const struct paxos *paxos);
+/* True if a peer may get the state. */
+bool fingerprint_allows_sending(const struct paxos *paxos);
 /* False if fingerprint_check() has to run before @slot is applied. */
 bool fingerprint_allows(const struct fingerprint *fingerprint, uint64_t slot);
 /* The slot to skip to, from @needed to @saved, so that the node fetches the entry to compare. */

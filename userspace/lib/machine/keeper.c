@@ -261,7 +261,7 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	if (paxos->keeper.missing)
 		return true;
 	/* Only a trim is urgent enough to save a state that may belong to another history. */
-	if (!paxos->fingerprint.confirmed && !goal)
+	if (!fingerprint_allows_sending(paxos) && !goal)
 		return false;
 	/* A restart could not continue from the directory. */
 	if (!keeper_extensible(paxos) && needed && (exists || status->first > 1))

@@ -72,11 +72,8 @@ static bool admit(struct paxos *paxos, uint16_t node, const struct transfer_mess
 
 void pace_send(struct paxos *paxos, uint16_t node, const struct transfer_message *request)
 {
-	/* Without a quorum, the node may need the peer to reach the state's slot. */
-	bool trusted = paxos->fingerprint.confirmed ||
-		       paxos->view.status.state == PAXOS_STATE_NO_QUORUM;
-	bool sending = paxos->recovery.running && trusted && verify_allows_sending(paxos) &&
-		       admit(paxos, node, request);
+	bool sending = paxos->recovery.running && fingerprint_allows_sending(paxos) &&
+		       verify_allows_sending(paxos) && admit(paxos, node, request);
 	struct sender_stock stock = {
 		.first = paxos->view.status.first,
 		.applied = sending ? paxos->replica.applied : 0,
