@@ -20,12 +20,12 @@ raw_save() { :; }
 raw_add() { px "$1" propose kv "$2"; }
 raw_sum() { px "$1" learn kv --raw >/tmp/amounts && echo $(($(xargs </tmp/amounts | tr ' ' +))); }
 
-# All hosts share the module, so a host keeps its table until it is cleared.
+# All hosts share the module, so a table that was cleared is replaced at its next start.
 table() { at "$1" sh -c "echo ${*:2} >/proc/net/paxos_table"; } # host word...
-machine_start() { :; }
+machine_start() { [ ! -e "/tmp/cleared$1" ] || { rm "/tmp/cleared$1" && table "$1" reload 0; }; }
 machine_stop() { :; }
 machine_save() { :; }
-machine_clear() { table "$1" reload 0; }
+machine_clear() { : >"/tmp/cleared$1"; }
 machine_add() {
 	table "$1" "$2" "$2" 100 16 && comes_true 30 at "$1" grep -w pending=0 /proc/net/paxos_table
 }
@@ -65,6 +65,7 @@ all_have() { # sum
 # The common history adds 1, the one of host 1 adds 2, and the majority's adds 8.
 forks() {
 	each clear 1 2 3 && new_group --size 16M --for "$kind" --gid $redis_users && each start 1 2 3 &&
+		px 1 -t 30 wait kv restored &&
 		app add 1 1 && all_have 1 && sleep 1 && take_images 2 3 && app add 1 2 && app save 1 &&
 		sleep 1 && each stop 1 2 3 && stop_hosts 2 3 1 && restore_images 2 3 && each clear 2 3 &&
 		start_hosts 2 3 && each start 2 3 && app add 2 8 && start_hosts 1 && app start 1 &&

@@ -86,7 +86,7 @@ known_rollback() { short_branch "restart 2 3" "trim_others && restart 2 3" && is
 # Its unanswered datagrams make the hosts survey their links.
 running_leader() {
 	led_by_1 && take_images 2 3 && put 1 b && cut_off 1 && stop_hosts 2 3 && restore_images 2 3 &&
-		start_hosts 2 3 && values 2 30 && plug_in 1 && sleep 3 && has_stopped 1 &&
+		start_hosts 2 3 && put 2 c && put 2 c && plug_in 1 && sleep 3 && has_stopped 1 &&
 		others_name_it 1 2 3
 }
 
