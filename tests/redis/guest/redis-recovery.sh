@@ -18,10 +18,11 @@ retain_stops_at_snapshot() {
 		kill_server 1 && serve 1 && has_count 1 25
 }
 
+# While they have space, the peers keep the slots of an absent member, so they trim by hand.
 rejoins_by_claim() {
 	stop_node 3 && counts 1 5 30 && values 1 3000 && has_count 1 30 && has_count 2 30 &&
-		save_snapshot 1 && save_snapshot 2 && comes_true 20 trimmed_past 1 5000 &&
-		comes_true 20 trimmed_past 2 5000 && start_node 3 3 && has_count 3 30 && is_well 3 &&
+		save_snapshot 1 && save_snapshot 2 && px 1 trim kv 5001 --force &&
+		px 2 trim kv 5001 --force && start_node 3 3 && has_count 3 30 && is_well 3 &&
 		redis_logged 3 "loaded a peer's snapshot"
 }
 
