@@ -144,6 +144,7 @@ struct paxos_answer {
 		u64 ballot;		/* of the chosen value, barrier or new leader; 0: none */
 		u64 checksum;		/* with PAXOS_WHY_DELIVERED: the stream checksum */
 	};
+	u64 last_value;			/* of a barrier, as in struct paxos_barrier */
 };
 
 /*

@@ -188,6 +188,7 @@ static __always_inline void finish_at(struct paxos_group *group, struct paxos_re
 		paxos_progress_note(&group->advance.proposals, request->queued_us, now_us,
 				    error && is_verdict(answer->why) ? 0 : error);
 	} else if (request->kind == PAXOS_KIND_BARRIER) {
+		request->last_value = answer->last_value;
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, !error);
 		paxos_progress_note(&group->advance.barriers, request->queued_us, now_us, error);
 	}

@@ -23,6 +23,7 @@ struct learn {
 	bool header_sent;		/* the header message was sent */
 	bool read;			/* @chosen holds slot @next */
 	struct paxos_chosen chosen;
+	u64 last_value;			/* when the dump began */
 };
 
 static struct learn **learn_of(struct netlink_callback *cb)
@@ -55,6 +56,10 @@ static int choose_slots(struct learn *learn, struct nlattr **attrs,
 	}
 	if (attrs[PAXOS_A_COUNT])
 		count = nla_get_u64(attrs[PAXOS_A_COUNT]);
+	/* This is read first, so that the dump reaches it. */
+	spin_lock(&learn->group->published.lock);
+	learn->last_value = learn->group->published.view.last_value;
+	spin_unlock(&learn->group->published.lock);
 	learn->last = paxos_log_delivered(log);
 	if (learn->last >= learn->next && count < learn->last - learn->next + 1)
 		learn->last = learn->next + count - 1;
@@ -91,11 +96,14 @@ free:
 	return err;
 }
 
-/* Append the header message: the group's name, first slot, commit index and generation. */
+/* Append the header message, which describes the log. */
 static int put_header(struct sk_buff *skb, struct netlink_callback *cb, struct learn *learn)
 {
 	struct paxos_group *group = learn->group;
-	u64 first, chosen;
+	const struct paxos_view *view = &group->published.view;
+	u8 log_id[sizeof(view->lineage.id)];
+	u64 first, chosen, snapshot;
+	bool has_id;
 	void *hdr;
 
 	if (!paxos_group_read_trylock(group))
@@ -104,7 +112,10 @@ static int put_header(struct sk_buff *skb, struct netlink_callback *cb, struct l
 	chosen = paxos_log_delivered(group->log);
 	paxos_group_read_unlock(group);
 	spin_lock(&group->published.lock);
-	chosen = max(chosen, group->published.view.commit);
+	chosen = max(chosen, view->commit);
+	snapshot = view->snapshot;
+	has_id = view->lineage.known;
+	memcpy(log_id, view->lineage.id, sizeof(log_id));
 	spin_unlock(&group->published.lock);
 
 	hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq, &paxos_family,
@@ -112,7 +123,10 @@ static int put_header(struct sk_buff *skb, struct netlink_callback *cb, struct l
 	if (!hdr || nla_put_string(skb, PAXOS_A_GROUP, group->name) ||
 	    nla_put_u64_64bit(skb, PAXOS_A_FIRST, first, PAXOS_A_PAD) ||
 	    nla_put_u64_64bit(skb, PAXOS_A_CHOSEN, chosen, PAXOS_A_PAD) ||
-	    nla_put_u64_64bit(skb, PAXOS_A_GENERATION, group->generation, PAXOS_A_PAD))
+	    nla_put_u64_64bit(skb, PAXOS_A_GENERATION, group->generation, PAXOS_A_PAD) ||
+	    nla_put_u64_64bit(skb, PAXOS_A_LAST_VALUE, learn->last_value, PAXOS_A_PAD) ||
+	    (has_id && nla_put(skb, PAXOS_A_LOG_ID, sizeof(log_id), log_id)) ||
+	    (snapshot && nla_put_u64_64bit(skb, PAXOS_A_SNAPSHOT, snapshot, PAXOS_A_PAD)))
 		return -EMSGSIZE;
 	genlmsg_end(skb, hdr);
 	return skb->len;

@@ -167,6 +167,7 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 	result->message[0] = '\0';
 	result->checksum = 0;
 	result->window = 0;
+	result->has_last_value = false;
 	if (decode_success(nest, result))
 		return;
 	result->cookie = 0;
@@ -196,6 +197,10 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 			break;
 		case PAXOS_RESULT_A_WINDOW:
 			get(attr, &result->window, sizeof(result->window));
+			break;
+		case PAXOS_RESULT_A_LAST_VALUE:
+			get(attr, &result->last_value, sizeof(result->last_value));
+			result->has_last_value = true;
 			break;
 		case PAXOS_RESULT_A_MESSAGE:
 			ipc_string(attr, result->message, sizeof(result->message));

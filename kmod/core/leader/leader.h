@@ -87,6 +87,8 @@ struct paxos_barrier {
 	bool confirmed;			/* @slot is final */
 	bool early;			/* the peer itself waits until @slot is chosen */
 	u64 slot;			/* S in the proof in barrier.c */
+	/* 1 + the slot of the last value through @slot, once that is final; 0: unknown. */
+	u64 last_value;
 	u64 awaited;			/* the S of an early answer to this node; 0: none */
 	/*
 	 * Until it is confirmed: the number of the heartbeat that a majority must acknowledge, or

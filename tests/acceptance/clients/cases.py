@@ -6,6 +6,7 @@ returns the reply.  Attributes are dictionaries with the names of the specificat
 """
 
 import errno
+import json
 import sys
 import time
 from functools import partial
@@ -46,7 +47,14 @@ def proposes(client, count):
 
 def barrier(client):
     slot = int(tool("paxosctl", "-b", "propose", "kv", "before"))
-    expect([(answer["error"], answer["slot"]) for answer in results(client, "barrier")], [(0, slot)])
+    answer, = results(client, "barrier")
+    expect((answer["error"], answer["slot"], answer["last-value"]), (0, slot, slot))
+
+
+def expect_head(last_value, log_id):
+    """The first message of a dump must describe the log."""
+    entry = json.loads(tool("paxosctl", "-j", "learn", "kv", "--tail", "1"))
+    expect((last_value, log_id.replace("-", "")), (entry["slot"], entry["log_id"].replace("-", "")))
 
 
 def refusal(client):

@@ -4,7 +4,7 @@
  *
  *	generated GROUP VALUE...	propose the values in one request, and then send a barrier
  *
- * Prints the slot of each result.
+ * Prints the slot of each result, the barrier's last value, and a dump's last value and log id.
  */
 #include <err.h>
 #include <stdio.h>
@@ -22,6 +22,22 @@ static void print_slots(const struct paxos_result *result, unsigned int count)
 			errx(1, "%s", result->message);
 		printf("%llu\n", result->slot);
 	}
+}
+
+static void print_head(struct ynl_sock *socket, const char *group)
+{
+	struct paxos_learn_req_dump *learn = paxos_learn_req_dump_alloc();
+	struct paxos_learn_list *list;
+
+	paxos_learn_req_dump_set_group(learn, group);
+	paxos_learn_req_dump_set_count(learn, 1);
+	list = paxos_learn_dump(socket, learn);
+	if (!list)
+		errx(1, "%s", socket->err.msg);
+	printf("%llu ", list->obj.last_value);
+	for (unsigned int i = 0; i < list->obj._present.log_id_len; i++)
+		printf("%02x", ((unsigned char *)list->obj.log_id)[i]);
+	putchar('\n');
 }
 
 int main(int argc, char **argv)
@@ -50,5 +66,7 @@ int main(int argc, char **argv)
 	if (!confirmed)
 		errx(1, "%s", socket->err.msg);
 	print_slots(confirmed->result, confirmed->n_result);
+	printf("%llu\n", confirmed->result->last_value);
+	print_head(socket, argv[1]);
 	return 0;
 }

@@ -9,16 +9,16 @@ import cases
 # The package's __init__ would import all of its protocols, which is slow under emulation.
 sys.modules["pyroute2"] = importlib.util.module_from_spec(importlib.util.find_spec("pyroute2"))
 
-from pyroute2.netlink import NLA_F_NESTED, NLM_F_ACK, NLM_F_REQUEST, genlmsg, nla  # noqa: E402
+from pyroute2.netlink import NLA_F_NESTED, NLM_F_ACK, NLM_F_DUMP, NLM_F_REQUEST, genlmsg, nla  # noqa: E402
 from pyroute2.netlink.exceptions import NetlinkError  # noqa: E402
 from pyroute2.netlink.generic import GenericNetlinkSocket  # noqa: E402
 
-COMMANDS = {"group-del": 2, "propose": 7, "barrier": 12}
+COMMANDS = {"group-del": 2, "propose": 7, "learn": 9, "barrier": 12}
 
 
 class Message(genlmsg):
     nla_map = ((1, "group", "asciiz"), (11, "proposal", "Proposal"), (12, "result", "Result"),
-               (25, "timeout-ms", "uint32"))
+               (25, "timeout-ms", "uint32"), (53, "last-value", "uint64"), (54, "log-id", "cdata"))
 
     class Proposal(nla):
         nla_flags = NLA_F_NESTED
@@ -26,7 +26,8 @@ class Message(genlmsg):
                    (6, "sequence", "uint64"))
 
     class Result(nla):
-        nla_map = ((2, "error", "uint32"), (3, "slot", "uint64"), (6, "message", "asciiz"))
+        nla_map = ((2, "error", "uint32"), (3, "slot", "uint64"), (6, "message", "asciiz"),
+                   (10, "last-value", "uint64"))
 
 
 def encode(attributes):
@@ -38,7 +39,7 @@ def encode(attributes):
 def decode(message):
     reply = {"group": message.get_attr("group")}
     for result in message.get_attrs("result"):
-        fields = {name: result.get_attr(name) for name in ("error", "slot", "message")}
+        fields = {name: result.get_attr(name) for name in ("error", "slot", "message", "last-value")}
         reply.setdefault("result", []).append(fields)
     return reply
 
@@ -56,4 +57,10 @@ def main():
             raise cases.Refused(error.code) from error
         return decode(reply) if isinstance(reply, Message) else None
 
-    cases.run(client)
+    def head():
+        message = Message()
+        message.update(cmd=COMMANDS["learn"], version=1, attrs=[("group", "kv")])
+        first, *_ = socket.nlm_request(message, socket.prid, NLM_F_REQUEST | NLM_F_DUMP)
+        cases.expect_head(first.get_attr("last-value"), first.get_attr("log-id").hex())
+
+    cases.run(client, [("a dump begins with the last value and the log id", head)])

@@ -30,9 +30,11 @@ def documented_pipeline():
 
 
 def generated_client():
-    *slots, barrier = map(int, tool("generated", "kv", "red", "green", "blue").split())
+    *slots, barrier, last, head = tool("generated", "kv", "red", "green", "blue").splitlines()
+    slots = [int(slot) for slot in slots]
     cases.expect_chosen([{"error": 0, "slot": slot} for slot in slots], ["red", "green", "blue"])
-    cases.expect(barrier, max(slots))
+    cases.expect((int(barrier), int(last)), (max(slots), max(slots)))
+    cases.expect_head(int(head.split()[0]), head.split()[1])
 
 
 def main():
@@ -45,7 +47,12 @@ def main():
         except NlError as error:
             raise cases.Refused(error.error) from error
 
+    def head():
+        first = family.dump("learn", {"group": "kv", "count": 1})[0]
+        cases.expect_head(first["last-value"], first["log-id"])
+
     cases.run(client, [
+        ("a dump begins with the last value and the log id", head),
         ("the guide's proposal works", documented_proposal),
         ("the guide's pipelined requests work", documented_pipeline),
         ("the generated C client compiles, and gets a batch and a barrier", generated_client),

@@ -422,7 +422,7 @@ STORY = [
     (1, "learn kv -f", 1, "--follow"),
     (1, "learn kv --from 0", 1, "--from expects a positive number"),
     (1, "learn kv --count x", 1, "--count expects"),
-    (1, "barrier kv", 0, {"slot": int, "latency_us": int}),
+    (1, "barrier kv", 0, {"slot": int, "last_slot": int, "latency_us": int}),
     (1, "leader transfer kv 2", 0, {"group": "kv", "leader": 2}),
     (1, "leader transfer kv 9", 2, "no such member"),
     (1, "leader transfer kv 0", 1, "not a node id"),

@@ -721,6 +721,18 @@ static void answer_command(struct node *node, u64 number, const struct paxos_ans
 	admin_answered(node, number, answer);
 }
 
+/* Before log format 6, the nodes may disagree about the last value. */
+static void check_last_value(struct node *node, const struct paxos_answer *answer)
+{
+	struct sim *sim = node->sim;
+	u64 from = sim->model.checked_from;
+
+	if (answer->outcome == PAXOS_OUTCOME_CHOSEN && from && answer->slot >= from &&
+	    answer->last_value != model_slot(sim, answer->slot)->last_value + 1)
+		sim_fail(sim, "barrier: n%u answers slot %llu with the last value %lld", node->id,
+			 (ull)answer->slot, (long long)answer->last_value - 1);
+}
+
 void model_answer(struct node *node, const struct paxos_answer *answer)
 {
 	struct sim *sim = node->sim;
@@ -732,6 +744,8 @@ void model_answer(struct node *node, const struct paxos_answer *answer)
 	      (ull)answer->cookie, answer->outcome, answer->why, (ull)answer->slot);
 	call->why = answer->why;
 	call->answer = answer->slot;
+	if (call->kind == CALL_BARRIER && !node->forked)
+		check_last_value(node, answer);
 	if (node->forked)
 		model_end_call(sim, answer->cookie, answer->outcome == PAXOS_OUTCOME_CHOSEN ?
 						    CALL_CHOSEN : CALL_UNKNOWN);

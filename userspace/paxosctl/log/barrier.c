@@ -66,6 +66,15 @@ int barrier_catch_up(struct ipc *ipc, const char *group, struct ipc_status *stat
 	return code ? fail(code, "%s", problem) : EXIT_DONE;
 }
 
+static void print_barrier(const struct ipc_result *result, uint64_t took_us)
+{
+	printf("slot %" PRIu64 "  %" PRIu64 ".%03u ms", result->slot, took_us / 1000,
+	       (unsigned int)(took_us % 1000));
+	if (result->has_last_value && result->last_value)
+		printf("  last value in slot %" PRIu64, result->last_value);
+	putchar('\n');
+}
+
 static int barrier_run(const struct args *args)
 {
 	char problem[QUEUED_PROBLEM_MAX];
@@ -83,13 +92,14 @@ static int barrier_run(const struct args *args)
 		return fail(code, "%s", problem);
 	took_us = now_us() - queued.start_us;
 	if (settings.json)
-		print_json(json_pack("{s:I,s:I}", "slot", (json_int_t)result.slot,
+		print_json(json_pack("{s:I,s:o,s:I}", "slot", (json_int_t)result.slot,
+				     "last_slot", result.has_last_value ?
+				     json_integer(result.last_value) : json_null(),
 				     "latency_us", (json_int_t)took_us));
 	else if (settings.brief)
 		printf("%" PRIu64 "\n", result.slot);
 	else
-		printf("slot %" PRIu64 "  %" PRIu64 ".%03u ms\n", result.slot, took_us / 1000,
-		       (unsigned int)(took_us % 1000));
+		print_barrier(&result, took_us);
 	return EXIT_DONE;
 }
 
