@@ -20,9 +20,11 @@
  */
 #include <linux/module.h>
 #include <net/netlink.h>
+#include <net/sock.h>
 
 #include "../extack.h"
 #include "family.h"
+#include "requester.h"
 
 /* Send the error with the message in @buf.  -EINTR stops netlink from sending a second one. */
 static int send_error(struct sk_buff *skb, const struct nlmsghdr *request, int err,
@@ -40,7 +42,13 @@ static int call_doit(struct sk_buff *skb, struct genl_info *info,
 
 	info->extack = &buf.extack;
 	err = handler(skb, info);
-	return err && err != -EINTR ? send_error(skb, info->nlhdr, err, &buf) : err;
+	if (!err || err == -EINTR)
+		return err;
+	/* Only an empty socket is sure to have space for the refusal. */
+	if (!skb_queue_empty_lockless(&NETLINK_CB(skb).sk->sk_receive_queue) &&
+	    paxos_requester_refuse(skb, info, err))
+		return -EINTR;
+	return send_error(skb, info->nlhdr, err, &buf);
 }
 
 static int call_start(struct netlink_callback *cb,

@@ -310,7 +310,7 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 		goto put_requester;
 	genlmsg_end(reply, hdr);
 	if (info->nlhdr->nlmsg_flags & NLM_F_ACK) {
-		ack = paxos_ack_message(info->nlhdr, info->snd_portid, GFP_KERNEL_ACCOUNT);
+		ack = paxos_ack_message(info->nlhdr, info->snd_portid, 0, NULL, GFP_KERNEL_ACCOUNT);
 		if (!ack)
 			goto free_reply;
 	}

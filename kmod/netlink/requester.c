@@ -339,7 +339,7 @@ static bool send_oldest_results(struct paxos_requester *requester)
 
 	last = list_first_entry(&requester->results, struct paxos_nl_request, node)->last;
 	if (last)
-		ack = paxos_ack_message(&last->header, requester->portid, SEND_GFP);
+		ack = paxos_ack_message(&last->header, requester->portid, 0, NULL, SEND_GFP);
 	if (!last || ack)
 		skb = paxos_results_message(&requester->results, requester->portid, SEND_GFP,
 					    &last);
@@ -394,6 +394,26 @@ void paxos_requester_reply(struct paxos_requester *requester, struct sk_buff *re
 		__skb_queue_tail(&requester->unsent, ack);
 	send_results(requester);
 	mutex_unlock(&requester->lock);
+}
+
+/*
+ * Send the refusal of the request @info, or keep it like a result if the socket is full.  Returns
+ * false if the caller must try netlink_ack() instead, because too many are kept or memory is short.
+ */
+bool paxos_requester_refuse(struct sk_buff *skb, struct genl_info *info, int err)
+{
+	struct paxos_requester *requester = paxos_requester_get(skb, info);
+	struct sk_buff *refusal = NULL;
+
+	if (!requester)
+		return false;
+	if (skb_queue_len_lockless(&requester->unsent) < PAXOS_INFLIGHT_WIDE_MAX)
+		refusal = paxos_ack_message(info->nlhdr, info->snd_portid, err, info->extack,
+					    GFP_KERNEL_ACCOUNT);
+	if (refusal)
+		paxos_requester_reply(requester, refusal, NULL);
+	paxos_requester_put(requester);
+	return refusal;
 }
 
 /* Free the undelivered results of a requester that is released. */

@@ -62,6 +62,7 @@ bool paxos_requester_released(const struct paxos_requester *requester);
 int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *reply);
 void paxos_requester_reply(struct paxos_requester *requester, struct sk_buff *reply,
 			   struct sk_buff *ack);
+bool paxos_requester_refuse(struct sk_buff *skb, struct genl_info *info, int err);
 void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_buff *request,
 				 int err, struct netlink_ext_ack *extack);
 

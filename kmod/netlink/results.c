@@ -15,13 +15,18 @@
 
 /* Size of a successful result, and of the longest one. */
 #define CHOSEN_SIZE	(nla_total_size(0) + 2 * nla_total_size(sizeof(u32)) + \
-			 3 * nla_total_size_64bit(sizeof(u64)))
+			 4 * nla_total_size_64bit(sizeof(u64)))
 #define RESULT_SIZE_MAX	(CHOSEN_SIZE + nla_total_size(PAXOS_MESSAGE_TEXT_MAX + 1))
 
 /* The number of proposals that keeps this node's path busy, if that is more than usual; else 0. */
 static u32 wide_window(const struct paxos_request *request)
 {
 	return request->window > PAXOS_INFLIGHT_MAX ? request->window : 0;
+}
+
+static bool has_last_value(const struct paxos_request *request)
+{
+	return request->kind == PAXOS_KIND_BARRIER && request->last_value;
 }
 
 static int put_result_details(struct sk_buff *skb, const struct paxos_request *request)
@@ -36,6 +41,10 @@ static int put_result_details(struct sk_buff *skb, const struct paxos_request *r
 		return -EMSGSIZE;
 	if (!request->error && wide_window(request) &&
 	    nla_put_u32(skb, PAXOS_RESULT_A_WINDOW, wide_window(request)))
+		return -EMSGSIZE;
+	if (has_last_value(request) &&
+	    nla_put_u64_64bit(skb, PAXOS_RESULT_A_LAST_VALUE, request->last_value - 1,
+			      PAXOS_RESULT_A_PAD))
 		return -EMSGSIZE;
 	if (!request->error)
 		return nla_put_u64_64bit(skb, PAXOS_RESULT_A_BALLOT, request->ballot,
@@ -98,7 +107,7 @@ static int put_result(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
 	struct nlattr *nest;
 
 	if (!nlreq->request.error && !wide_window(&nlreq->request) &&
-	    IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
+	    !has_last_value(&nlreq->request) && IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
 		return put_success(skb, nlreq);
 	nest = nla_nest_start(skb, PAXOS_A_RESULT);
 	if (!nest)
@@ -196,19 +205,30 @@ free:
 }
 
 /*
- * Build what netlink_ack() would send for the successful @request, or return NULL.  That function
- * needs the request's whole skb, and drops an acknowledgment that does not fit.
+ * Build the acknowledgment of @request or, with @err and @extack, its refusal.  Returns NULL if out
+ * of memory.  netlink_ack() needs the request's whole skb, and drops a message that does not fit.
  */
-struct sk_buff *paxos_ack_message(const struct nlmsghdr *request, u32 portid, gfp_t gfp)
+struct sk_buff *paxos_ack_message(const struct nlmsghdr *request, u32 portid, int err,
+				  const struct netlink_ext_ack *extack, gfp_t gfp)
 {
-	struct nlmsgerr ack = { .msg = *request };
-	struct sk_buff *skb = nlmsg_new(sizeof(ack), gfp);
+	const char *text = err ? extack->_msg : NULL;
+	struct nlmsgerr ack = { .error = err, .msg = *request };
+	size_t size = text ? nla_total_size(strlen(text) + 1) + nla_total_size(sizeof(u32)) : 0;
+	struct sk_buff *skb = nlmsg_new(sizeof(ack) + size, gfp);
 	struct nlmsghdr *header;
+	size_t offset;
 
 	if (!skb)
 		return NULL;
 	header = __nlmsg_put(skb, portid, request->nlmsg_seq, NLMSG_ERROR, sizeof(ack),
-			     NLM_F_CAPPED);
+			     NLM_F_CAPPED | (text ? NLM_F_ACK_TLVS : 0));
 	memcpy(nlmsg_data(header), &ack, sizeof(ack));
+	if (!text)
+		return skb;
+	nla_put_string(skb, NLMSGERR_ATTR_MSG, text);
+	offset = (unsigned long)extack->bad_attr - (unsigned long)request;
+	if (offset < request->nlmsg_len)
+		nla_put_u32(skb, NLMSGERR_ATTR_OFFS, offset);
+	nlmsg_end(skb, header);
 	return skb;
 }

@@ -165,7 +165,7 @@ two_voters() {
 		=> group=a result{ cookie=7 error=0 slot=[1-9]* ballot=[1-9]* } ok
 	until dump learn group=a => group=a first=1 chosen=* generation=* ... \
 		entry{ slot=* ballot=[1-9]* origin=1 type=2 value=#32768 } ... ok
-	dump learn group=a count=1 => group=a first=1 chosen=* generation=* \
+	dump learn group=a count=1 => group=a first=1 chosen=* generation=* last_value=[1-9]* log_id=#16 \
 		entry{ slot=1 ballot=* origin=1 type=1 } ok
 	claim_set group=b claim=#31 slot=$((slot_limit - 1)) => $succeeded
 	claim_report group=b claim=redis report{ applied=1 ready digest_slot=2 digest=3 error=oops unapplied=4 }
@@ -191,7 +191,7 @@ chosen_result='error=0 slot=[1-9]* ballot=[1-9]*'
 # MEMBER_CHANGE succeeds in third_node, and GROUP_DEL is in deletions.
 queued_commands() {
 	ask <<-EOF
-	barrier group=a => $succeeded
+	barrier group=a => ${succeeded% \} ok} last_value=[1-9]* } ok
 	leader_transfer group=a node=1 => $succeeded
 	trim group=a slot=1 => $succeeded
 	snapshot_installed group=a slot=1 => $succeeded
@@ -201,7 +201,7 @@ queued_commands() {
 	claim_del group=a claim=x => group=a result{ cookie=0 error=2 message=no such claim: x } ok
 	member_change group=a member_op=3 node=9 => group=a result{ cookie=0 error=2 message=no ... } ok
 	post barrier group=a
-	message => ${succeeded% ok}
+	message => ${succeeded% \} ok} last_value=[1-9]* }
 	nothing
 	EOF
 }
@@ -296,6 +296,18 @@ full_socket() {
 	until status group=a => ... pending=0 ...
 	socket 3
 	close
+	socket 4 small
+	send propose group=a $(batch 100)
+	overrun
+	send propose group=a proposal{ cookie=1 }
+	post barrier group=a generation=0
+	message => group=a $(results_of 100 "$chosen_result")
+	nothing
+	kept => ok
+	kept => EINVAL proposal has no value
+	kept => EIDRM the group was restarted; read its log again first
+	post results
+	nothing
 	EOF
 }
 
