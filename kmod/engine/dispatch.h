@@ -7,7 +7,7 @@
 
 struct paxos_group;
 
-void paxos_dispatch_due(struct paxos_group *group);
+bool paxos_dispatch_due(struct paxos_group *group);
 void paxos_dispatch_take(struct paxos_group *group);
 bool paxos_dispatch_has_more(struct paxos_group *group);
 void paxos_dispatch_refuse(struct paxos_group *group);

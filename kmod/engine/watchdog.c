@@ -24,7 +24,8 @@ static void expire_requests(struct paxos_group *group)
 	mutex_lock(&group->lock);
 	group->now_us = ktime_to_us(ktime_get());
 	paxos_queue_take(&group->queue);
-	paxos_dispatch_due(group);
+	while (paxos_dispatch_due(group))
+		cond_resched();
 	mutex_unlock(&group->lock);
 	paxos_requests_complete(&group->queue.done);
 	paxos_memory_end(memory);
