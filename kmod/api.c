@@ -11,6 +11,8 @@
  * group's memory.  Neither prevents the group from being deleted, after which calls fail with
  * -ESHUTDOWN.  A caller that needs the group to keep running must pin it.
  */
+#define pr_fmt(fmt) "paxos: " fmt
+
 #include <linux/capability.h>
 #include <linux/completion.h>
 #include <linux/cred.h>
@@ -33,6 +35,7 @@ struct sync_call {
 	struct paxos_call call;		/* must be first: call_free() frees the whole struct */
 	refcount_t refs;
 	struct completion answered;
+	bool reads_last_value;		/* the result of this barrier is not its own slot */
 };
 
 /**
@@ -81,10 +84,11 @@ void paxos_group_put(struct paxos_group *group)
  */
 int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 {
-	int err;
+	int err = paxos_check_sleep();
 
-	might_sleep();
-	if (!user->name || !*user->name)
+	if (err)
+		return err;
+	if (!group || !user->name || !*user->name)
 		return -EINVAL;
 	if (user->exclusive && !paxos_group_has_owner(group))
 		return -EOPNOTSUPP;
@@ -125,6 +129,8 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 	struct paxos_published *published = &group->published;
 	const struct paxos_view *view = &published->view;
 
+	if (!group)
+		return -EINVAL;
 	if (!paxos_group_read_trylock(group))
 		return -ESHUTDOWN;
 	*status = (struct paxos_status) {
@@ -183,6 +189,8 @@ int paxos_group_members(struct paxos_group *group,
 	int count = 0;
 	u32 i;
 
+	if (!group)
+		return -EINVAL;
 	if (READ_ONCE(group->gone))
 		return -ESHUTDOWN;
 	spin_lock(&group->published.lock);
@@ -220,6 +228,8 @@ bool paxos_group_reaches(struct paxos_group *group, u16 node)
 	bool reaches = false;
 	u32 i;
 
+	if (!group)
+		return false;
 	spin_lock(&group->published.lock);
 	for (i = 0; group->published.phase == PAXOS_PHASE_RUNNING && i < view->peers; i++)
 		if (node && view->peer[i].node == node)
@@ -241,8 +251,8 @@ bool paxos_group_reaches(struct paxos_group *group, u16 node)
  */
 bool paxos_group_permits(struct paxos_group *group, struct net *net)
 {
-	return (gid_valid(group->gid) && in_egroup_p(group->gid)) ||
-	       ns_capable(net->user_ns, CAP_NET_ADMIN);
+	return group && ((gid_valid(group->gid) && in_egroup_p(group->gid)) ||
+			 ns_capable(net->user_ns, CAP_NET_ADMIN));
 }
 
 /**
@@ -260,6 +270,8 @@ int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *i
 	bool known;
 	u32 i;
 
+	if (!group)
+		return -EINVAL;
 	if (READ_ONCE(group->gone))
 		return -ESHUTDOWN;
 	memset(identity, 0, sizeof(*identity));
@@ -366,6 +378,8 @@ static int submit_call(struct paxos_call *call)
 	LIST_HEAD(requests);
 	int count, err;
 
+	if (!group)
+		return -EINVAL;
 	if (is_reserved(group, kind))
 		return -EPERM;
 	list_add(&call->request.list, &requests);
@@ -409,6 +423,11 @@ free:
 	return err;
 }
 
+static int check_gfp(gfp_t gfp)
+{
+	return gfpflags_allow_blocking(gfp) ? paxos_check_sleep() : 0;
+}
+
 static int check_proposal(const struct paxos_proposal *proposal)
 {
 	if (!proposal->length || !proposal->value || !proposal->client != !proposal->sequence ||
@@ -444,7 +463,7 @@ static int check_proposal(const struct paxos_proposal *proposal)
 int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *proposal,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
 {
-	int err = check_proposal(proposal);
+	int err = check_gfp(gfp) ?: check_proposal(proposal);
 
 	if (err)
 		return err;
@@ -469,7 +488,8 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
 int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct module *owner,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
 {
-	return submit_async(call_new(group, PAXOS_KIND_BARRIER, timeout, sizeof(struct paxos_call),
+	return check_gfp(gfp) ?:
+	       submit_async(call_new(group, PAXOS_KIND_BARRIER, timeout, sizeof(struct paxos_call),
 				     gfp), owner, done, ctx);
 }
 
@@ -484,6 +504,10 @@ static void sync_call_done(struct paxos_request *request)
 {
 	struct sync_call *sync_call = container_of(request, struct sync_call, call.request);
 
+	if (sync_call->reads_last_value && !request->error) {
+		request->slot = request->last_value - 1;
+		request->error = request->last_value ? 0 : -EAGAIN;
+	}
 	atomic_dec(&sync_call->call.group->queue.callers);
 	complete(&sync_call->answered);
 	sync_call_put(sync_call);
@@ -505,7 +529,7 @@ static int submit_and_wait(struct paxos_call *call, u64 *slot)
 	init_completion(&sync_call->answered);
 	call->request.done = sync_call_done;
 	/* In a paxos_done_fn, the engine would wait for itself, and not even time out. */
-	if (current == call->group->thread && !READ_ONCE(call->group->gone))
+	if (call->group && current == call->group->thread && !READ_ONCE(call->group->gone))
 		err = -EDEADLK;
 	else
 		err = submit_call(call);
@@ -513,6 +537,9 @@ static int submit_and_wait(struct paxos_call *call, u64 *slot)
 		call_free(call);
 		return err;
 	}
+	if ((current->flags & (PF_KTHREAD | PF_NOFREEZE)) == PF_KTHREAD)
+		pr_warn_once("the freezable thread %s waits for a group, which can abort a suspend\n",
+			     current->comm);
 	if (wait_for_completion_killable(&sync_call->answered)) {
 		/* The request stays allocated until both references are dropped. */
 		paxos_queue_abandon(&call->group->queue, &call->request);
@@ -575,8 +602,7 @@ int paxos_propose_sync(struct paxos_group *group, const struct paxos_proposal *p
 {
 	int err;
 
-	might_sleep();
-	err = check_proposal(proposal);
+	err = paxos_check_sleep() ?: check_proposal(proposal);
 	return err ?: submit_and_wait(proposal_new(group, proposal, sizeof(struct sync_call),
 						   GFP_KERNEL), slot);
 }
@@ -596,18 +622,45 @@ int paxos_propose_sync(struct paxos_group *group, const struct paxos_proposal *p
  */
 int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
 {
-	might_sleep();
-	return submit_and_wait(call_new(group, PAXOS_KIND_BARRIER, timeout,
+	return paxos_check_sleep() ?:
+	       submit_and_wait(call_new(group, PAXOS_KIND_BARRIER, timeout,
 					sizeof(struct sync_call), GFP_KERNEL), slot);
+}
+
+/**
+ * paxos_last_value - read the slot of the log's last value
+ * @group: the group; the caller holds a reference until this returns
+ * @timeout: in jiffies; 0 means the default of ten seconds
+ * @slot: on success, set to the slot that a condition must name; 0 if the log has no value
+ *
+ * The read is linearizable, and writes nothing.  The slot may be trimmed, or not yet delivered here.
+ *
+ * Context: as for paxos_barrier().
+ * Return: as for paxos_barrier(); -EAGAIN: this node lags behind a leader of version 0.8.0.
+ */
+int paxos_last_value(struct paxos_group *group, unsigned long timeout, u64 *slot)
+{
+	struct paxos_call *call;
+	int err = paxos_check_sleep();
+
+	if (err)
+		return err;
+	call = call_new(group, PAXOS_KIND_BARRIER, timeout, sizeof(struct sync_call), GFP_KERNEL);
+	if (call)
+		container_of(call, struct sync_call, call)->reads_last_value = true;
+	return submit_and_wait(call, slot);
 }
 
 /* Run a trim or a snapshot installation on this node, and wait for it with the longest timeout. */
 static int run_command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
 {
-	struct paxos_call *call = call_new(group, kind, msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS),
-					   sizeof(struct sync_call), GFP_KERNEL);
+	int err = paxos_check_sleep();
+	struct paxos_call *call;
 
-	might_sleep();
+	if (err)
+		return err;
+	call = call_new(group, kind, msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS),
+			sizeof(struct sync_call), GFP_KERNEL);
 	if (call)
 		call->request.through = slot;
 	return submit_and_wait(call, NULL);
@@ -652,9 +705,11 @@ int paxos_snapshot_installed(struct paxos_group *group, u64 slot)
 static int change_claim(struct paxos_group *group, enum paxos_kind kind, const char *name, u64 slot,
 			unsigned long timeout, u64 *trimmed)
 {
+	int err = paxos_check_sleep();
 	struct paxos_call *call;
 
-	might_sleep();
+	if (err)
+		return err;
 	if (!name || !paxos_name_valid(name) || slot >= PAXOS_SLOT_LIMIT)
 		return -EINVAL;
 	call = call_new(group, kind, timeout, sizeof(struct sync_call), GFP_KERNEL);

@@ -9,6 +9,8 @@
  *
  * callers_limit() in api.c bounds the number of calls, and with it each scan under the lock.
  */
+#define pr_fmt(fmt) "paxos: " fmt
+
 #include <linux/module.h>
 #include <linux/sched.h>
 
@@ -202,7 +204,7 @@ unsigned int paxos_calls_drop(struct paxos_group *group, const struct module *mo
 }
 
 /* Is the current task in a paxos_done_fn of any group? */
-static bool in_callback(void)
+bool paxos_in_done_fn(void)
 {
 	struct paxos_group *group = NULL;
 	const struct run *run;
@@ -215,6 +217,18 @@ static bool in_callback(void)
 		spin_unlock_irq(&group->calls.lock);
 	}
 	return found;
+}
+
+/* Return -EDEADLK if the caller cannot sleep.  Only a debug kernel can detect a held spinlock. */
+int paxos_check_sleep(void)
+{
+	if (unlikely(in_interrupt() || irqs_disabled())) {
+		pr_err_ratelimited("%ps may sleep, but was called in atomic context\n",
+				   __builtin_return_address(0));
+		return -EDEADLK;
+	}
+	might_sleep();
+	return 0;
 }
 
 /* Make the selected requests time out now, and leave their callbacks to the engine. */
@@ -258,7 +272,7 @@ void paxos_cancel(struct paxos_group *group, paxos_done_fn done, void *ctx)
 	if (!paxos_group_try_hold(group))
 		return;
 	/* In a callback, calling others could recurse deeply, and waiting could deadlock. */
-	if (in_callback())
+	if (paxos_in_done_fn())
 		expire(group, &cancel);
 	else
 		cancel_and_wait(group, &cancel);

@@ -39,5 +39,7 @@ void paxos_calls_init(struct paxos_calls *calls);
 int paxos_calls_add(struct paxos_call *call, struct list_head *requests, bool only_first);
 void paxos_calls_answer(struct paxos_call *call);
 unsigned int paxos_calls_drop(struct paxos_group *group, const struct module *module);
+bool paxos_in_done_fn(void);
+int paxos_check_sleep(void);
 
 #endif /* _PAXOS_CALLS_H */

@@ -29,6 +29,7 @@ EXPORT_SYMBOL_GPL(paxos_cancel);
 EXPORT_SYMBOL_GPL(paxos_propose);
 EXPORT_SYMBOL_GPL(paxos_propose_sync);
 EXPORT_SYMBOL_GPL(paxos_barrier);
+EXPORT_SYMBOL_GPL(paxos_last_value);
 EXPORT_SYMBOL_GPL(paxos_trim);
 EXPORT_SYMBOL_GPL(paxos_snapshot_installed);
 EXPORT_SYMBOL_GPL(paxos_claim_set);

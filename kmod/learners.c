@@ -26,6 +26,7 @@
 
 #define SLOTS_PER_RUN	64u		/* maximum slots in one run of the work item */
 #define RETRY_DELAY	(HZ / 20)	/* delay before a slot is retried after -EAGAIN */
+#define CALLBACK_WAIT	(HZ / 10)	/* for a callback that may be waiting for this task */
 
 /* Keeps paxos_learn_resume() from queuing a learner that is not started, or was cancelled. */
 static DEFINE_RAW_SPINLOCK(resume_lock);
@@ -296,11 +297,12 @@ static void set_group(struct paxos_learner *learner, struct paxos_group *group)
  * paxos_learn_start - follow the log of a group
  * @group: the group; a reference is held until paxos_learn_stop()
  * @from: the first slot to learn; at least 1
- * @learner: not running, and has @ops and @ctx set; owned by paxos.ko until paxos_learn_stop()
+ * @learner: has @ops and @ctx set; owned by paxos.ko until paxos_learn_stop()
  *
  * Context: process.
  * Return: 0; -EINVAL: @from is 0, or there is no value(); -ESHUTDOWN: the group was deleted;
- * -ENODEV: the caller's module has failed to load, or has exited.
+ * -ENODEV: the caller's module has failed to load, or has exited; -EBUSY: @learner needs
+ * paxos_learn_stop() first, even if it has ended.
  */
 int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner *learner)
 {
@@ -310,9 +312,10 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	/* The private fields of a learner that has never run may be uninitialized. */
 	if (learner->work.work.func != learn_work)
 		set_group(learner, NULL);
-	if (!from || !learner->ops || !learner->ops->value)
+	if (!group || !from || !learner->ops || !learner->ops->value)
 		return -EINVAL;
-	set_group(learner, NULL);
+	if (learner->group)
+		return -EBUSY;
 	INIT_DELAYED_WORK(&learner->work, learn_work);
 	learner->queue = READ_ONCE(group->pins.storage) ? paxos_storage_workqueue :
 							  paxos_callback_workqueue;
@@ -350,6 +353,30 @@ void paxos_learn_resume(struct paxos_learner *learner)
 	raw_spin_unlock_irqrestore(&resume_lock, flags);
 }
 
+static bool in_any_callback(void)
+{
+	const struct work_struct *work = current_work();
+
+	return (work && work->func == learn_work) || paxos_in_done_fn();
+}
+
+/* Return false if a callback of @learner does not return, perhaps because it awaits the caller. */
+static bool end_from_callback(struct paxos_learner *learner)
+{
+	struct work_struct *work = &learner->work.work;
+	unsigned long end = jiffies + (current_work() == work ? 0 : CALLBACK_WAIT);
+
+	pr_err_ratelimited("group %s: learner %ps must not be stopped from a callback\n",
+			   learner->group->name, learner->ops->value);
+	mark_ended(learner);
+	while (work_busy(work) & WORK_BUSY_RUNNING) {
+		if (time_is_before_eq_jiffies(end))
+			return false;
+		schedule_timeout_uninterruptible(1);
+	}
+	return true;
+}
+
 /**
  * paxos_learn_stop - stop a learner
  * @learner: a learner, or NULL; this is needed even after its stopped() callback
@@ -358,15 +385,18 @@ void paxos_learn_resume(struct paxos_learner *learner)
  * of the journal that the learner has begun, so it hangs while the disk does.
  *
  * Context: process; sleeps.  Not from a callback of any learner, nor from a paxos_done_fn, for
- * which a callback may be waiting.
+ * which a callback may be waiting.  Such a call is logged, and ends the callbacks, but the learner
+ * stays in use until it is stopped again from elsewhere.
  */
 void paxos_learn_stop(struct paxos_learner *learner)
 {
 	struct paxos_group *group = learner ? learner->group : NULL;
 
-	if (!group)
+	if (!group || (in_any_callback() && !end_from_callback(learner)))
 		return;
 	silence(learner);
 	set_group(learner, NULL);
+	/* paxos_learn_start() must not trust the other fields, if this memory is reused. */
+	learner->work.work.func = NULL;
 	paxos_group_drop(group);
 }

@@ -18,6 +18,10 @@
  * that are static or have static names, and learners that have not ended; the others leak their
  * group.  It cannot cover a running learner whose memory was freed: that crashes the kernel.
  *
+ * Some mistakes are errors.  A function that is given no group fails with -EINVAL.  One that waits
+ * for the group, or is given a @gfp that may block, fails with -EDEADLK in an interrupt or softirq,
+ * and while those are disabled.
+ *
  * The groups' threads enforce the timeouts, and are frozen first when the host sleeps.  A freezable
  * thread or work item must therefore not wait in a function of this header, or it aborts the sleep.
  */
@@ -214,6 +218,7 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
 int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot);
 int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct module *owner,
 			gfp_t gfp, paxos_done_fn done, void *ctx);
+int paxos_last_value(struct paxos_group *group, unsigned long timeout, u64 *slot);
 void paxos_cancel(struct paxos_group *group, paxos_done_fn done, void *ctx);
 int paxos_trim(struct paxos_group *group, u64 slot);
 int paxos_snapshot_installed(struct paxos_group *group, u64 slot);

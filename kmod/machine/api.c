@@ -3,6 +3,8 @@
  * The API of include/linux/paxos_machine.h, and the table of open machines.  The table is not part
  * of struct paxos_net, because other modules' pernet operations may run without that.
  */
+#define pr_fmt(fmt) "paxos: " fmt
+
 #include <linux/hashtable.h>
 #include <linux/random.h>
 #include <linux/vmalloc.h>
@@ -184,7 +186,7 @@ struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
 	struct paxos_machine *machine;
 	int err = 0;
 
-	if (!net || !group || !paxos_name_valid(group) || !ops->name || !ops->state_max ||
+	if (!net || !group || !paxos_name_valid(group) || !ops || !ops->name || !ops->state_max ||
 	    !ops->apply || !ops->save || !ops->restore)
 		return ERR_PTR(-EINVAL);
 	if (ops->state_max > (ops->parse ? SM_PART_BYTES : PAXOS_STATE_BYTES_MAX))
@@ -233,6 +235,8 @@ int paxos_machine_submit(struct paxos_machine *machine, const void *value, size_
 	bool idle, wake;
 	int err;
 
+	if (IS_ERR_OR_NULL(machine))
+		return -EINVAL;
 	spin_lock_irqsave(&machine->lock, flags);
 	idle = sm_is_idle(&machine->sm);
 	err = sm_submit(&machine->sm.shared, value, length);
@@ -261,6 +265,17 @@ static int sync_result(struct paxos_machine *machine, u64 ticket, u64 position)
 	return err;
 }
 
+/* Is this a callback of @machine, or a paxos_done_fn in the thread of its group? */
+static bool would_wait_for_itself(struct paxos_machine *machine)
+{
+	bool in_engine;
+
+	spin_lock_irq(&machine->lock);
+	in_engine = machine->engine && machine->engine->thread == current;
+	spin_unlock_irq(&machine->lock);
+	return in_engine || current_work() == &machine->work;
+}
+
 /**
  * paxos_machine_sync - wait until the state is current
  * @machine: the machine
@@ -281,7 +296,9 @@ int paxos_machine_sync(struct paxos_machine *machine, unsigned long timeout)
 	long left;
 	int err;
 
-	if (current_work() == &machine->work)
+	if (IS_ERR_OR_NULL(machine))
+		return -EINVAL;
+	if (paxos_check_sleep() || would_wait_for_itself(machine))
 		return -EDEADLK;
 	left = min_t(unsigned long, timeout, MAX_SCHEDULE_TIMEOUT) ?:
 	       msecs_to_jiffies(PAXOS_TIMEOUT_DEFAULT_MS);
@@ -310,9 +327,29 @@ void paxos_machine_info(struct paxos_machine *machine, struct paxos_machine_info
 {
 	unsigned long flags;
 
+	if (IS_ERR_OR_NULL(machine)) {
+		*info = (struct paxos_machine_info) { .error = -EINVAL };
+		return;
+	}
 	spin_lock_irqsave(&machine->lock, flags);
 	*info = machine->sm.shared.info;
 	spin_unlock_irqrestore(&machine->lock, flags);
+}
+
+/* @machine may have been freed, so this only compares its address. */
+static bool is_open(const struct paxos_machine *machine)
+{
+	const struct paxos_machine *other;
+	bool found = false;
+	unsigned int i;
+
+	spin_lock(&machines_lock);
+	hash_for_each(machines, i, other, by_net)
+		found |= other == machine;
+	hlist_for_each_entry(other, &leftovers, by_net)
+		found |= other == machine;
+	spin_unlock(&machines_lock);
+	return found;
 }
 
 /**
@@ -323,12 +360,23 @@ void paxos_machine_info(struct paxos_machine *machine, struct paxos_machine_info
  * paxos_machine_sync() first to keep them.  On return, no callback is running or will run again.
  * This waits for a running callback, but not for a backlog of updates, a peer or a disk.
  *
- * Context: as for paxos_machine_open().  Not from a callback.
+ * Context: as for paxos_machine_open().  Not from a callback.  Such a call is logged, and ends the
+ * callbacks, but the machine stays open until it is closed again from elsewhere.
  */
 void paxos_machine_close(struct paxos_machine *machine)
 {
 	if (IS_ERR_OR_NULL(machine))
 		return;
+	if (!is_open(machine)) {
+		pr_err_ratelimited("%pS has closed a machine twice\n", __builtin_return_address(0));
+		return;
+	}
+	if (current_work() == &machine->work) {
+		pr_err_ratelimited("group %s: machine %s must not be closed from its callback\n",
+				   machine->name, machine->sm.ops.name);
+		WRITE_ONCE(machine->closed, true);
+		return;
+	}
 	silence(machine);
 	spin_lock(&machines_lock);
 	hash_del(&machine->by_net);

@@ -454,7 +454,8 @@ static bool run(struct paxos_machine *machine)
 		wake_up_all(&machine->wait);
 	if (machine->at.group)
 		tell_group(machine, info);
-	if (machine->sm.ops.changed && memcmp(info, &machine->told, sizeof(*info)))
+	if (machine->sm.ops.changed && memcmp(info, &machine->told, sizeof(*info)) &&
+	    !READ_ONCE(machine->closed))
 		machine->sm.ops.changed(machine->sm.ctx, info);
 	machine->told = *info;
 	return more;

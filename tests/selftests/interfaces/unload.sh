@@ -109,10 +109,19 @@ ended_learner() {
 		bystander_goes && releases restart
 }
 
-start_machine_group() {
+start_machine_group() { # [name]
 	paxosctl format "$(disk_of 4)" --cluster new --node 1 --voters 1 --force >/dev/null &&
-		px 1 group add sm --device "$(disk_of 4)" --listen 127.0.0.1:7401 --kernel machine \
+		px 1 group add "${1:-sm}" --device "$(disk_of 4)" --listen 127.0.0.1:7401 --kernel machine \
 			--insecure
+}
+
+mistakes_are_harmless() {
+	mark_log
+	start_machine_group misuse && at 1 insmod /paxos_misuse.ko && rmmod paxos_misuse &&
+		px 1 group del misuse && lacks 'FAILED|left behind' since_mark &&
+		was_logged 'must not be stopped from a callback' && was_logged 'in atomic context' &&
+		was_logged 'must not be closed from its callback' && was_logged 'closed a machine twice' &&
+		was_logged 'freezable thread misuse'
 }
 
 counted() { comes_true 60 is "$1" cat /sys/module/paxos_follow/parameters/values; }
@@ -150,6 +159,7 @@ done
 ok "the example is loaded before its group" follows_later_group
 ok "it resumes after a restart, and counts each value once" follows_restart
 ok "it refuses another log" refuses_other_log
+ok "mistakes with the API are errors, or are logged" mistakes_are_harmless
 ok "start a group for a state machine" start_machine_group
 ok "a cancellation selects its requests, and needs no engine" cancel_checks
 ok "load the module that releases" insmod /paxos_release.ko

@@ -375,6 +375,7 @@ static void step_conditional(void)
 	u64 last = 0, slot = 0;
 
 	CHECK(!paxos_propose(group, "value", 5, HZ, &last));
+	CHECK(!paxos_last_value(group, HZ, &slot) && slot == last);
 	CHECK(paxos_propose_sync(group, &proposal, &slot) == -EBADSLT && slot == last);
 	proposal.after = last;
 	CHECK(!paxos_propose_async(group, &proposal, GFP_KERNEL, done, &probes.a));

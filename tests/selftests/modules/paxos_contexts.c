@@ -198,7 +198,7 @@ static int call_barrier(const struct context *context)
 {
 	u64 slot;
 
-	return paxos_barrier(group, TIMEOUT, &slot);
+	return paxos_barrier(group, TIMEOUT, &slot) ?: paxos_last_value(group, TIMEOUT, &slot);
 }
 
 static int call_trim(const struct context *context)
