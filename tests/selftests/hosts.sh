@@ -51,4 +51,11 @@ write_conf() { # host node...: node N has the address of host N
 
 lead() { [ "$(leader "$1")" = "$1" ] || px "$1" -t 30 leader transfer kv "$1"; } # node
 
+# Each of these client ids adds its own number as a value.
+use_ids() { # first last
+	seq "$1" "$2" | awk -v last="$2" '{ line = line " proposal{ value=" $1 " client=" $1 " sequence=1 }" }
+		NR % 100 == 0 || $1 == last { print "propose group=kv" line; line = "" }' |
+		at 2 /selftests/ask
+}
+
 values() { lines_of value "$2" | px "$1" -t 60 propose kv --lines >/dev/null; } # node count

@@ -39,7 +39,7 @@ static int run_line(char *line)
 	if (count == -EINVAL)
 		return fail(EXIT_USAGE, "unterminated quote");
 	if (count == -ENOTSUP)
-		return fail(EXIT_USAGE, "shell syntax is not supported: write one command per line, and quote any ; or | in a value");
+		return fail(EXIT_USAGE, "shell syntax is not supported: write one command per line, and quote any ; & | < or > in a value");
 	if (count < 0)
 		return fail(EXIT_USAGE, "more than %d arguments", WORDS_MAX);
 	return count ? command_line(count + 1, word, true) : EXIT_DONE;

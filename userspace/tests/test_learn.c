@@ -72,7 +72,8 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 /* A log with few values, which has grown since its status was read. */
 static int dump_sparse_log(uint64_t from, uint64_t count, const struct ipc_reader *reader)
 {
-	int error = reader->head(reader->context, &(struct ipc_log) { oldest, delivered, 7 });
+	int error = reader->head(reader->context, &(struct ipc_log) {
+		.first = oldest, .chosen = delivered, .generation = 7 });
 
 	if (!error && from && from < oldest)
 		return -ESTALE;
@@ -105,10 +106,10 @@ int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
 		return dump_sparse_log(from, count, reader);
 	generation_now = step->generation;
 	if (step->generation)
-		error = reader->head(reader->context,
-				     &(struct ipc_log) { step->first, 0, step->generation });
+		error = reader->head(reader->context, &(struct ipc_log) {
+			.first = step->first, .generation = step->generation });
 	/* A request for only the header leaves the step to the next dump. */
-	if (step->generation && from == PAST_THE_END)
+	if (step->generation && from == INT64_MAX)
 		return error;
 	script++;
 	for (uint64_t slot = step->from; !error && slot && slot <= step->to; slot++) {

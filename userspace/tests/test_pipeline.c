@@ -5,6 +5,7 @@
  * is asked again.
  */
 #include <errno.h>
+#include <limits.h>
 #include <linux/genetlink.h>
 #include <pthread.h>
 #include <stdlib.h>
@@ -31,6 +32,7 @@ struct fake {
 	uint64_t fail_at;	/* this proposal, counted from 1 ... */
 	int error;		/* ... fails like this */
 	int refuse;		/* each request is refused like this */
+	unsigned int busy;	/* so many requests find the group's queue full */
 	uint32_t window;	/* reported with the results ... */
 	uint64_t wide_through;	/* ... of the proposals through this one */
 
@@ -141,6 +143,11 @@ static void fake_request(struct fake *fake, struct nlmsghdr *request)
 		fake_answer(fake, request->nlmsg_seq);
 		return;
 	}
+	if (fake->busy) {
+		fake->busy--;
+		fake_acknowledge(fake, request, -ENOBUFS);
+		return;
+	}
 	nlmsg_for_each_attr(attr, request, GENL_HDRLEN, left)
 		if (nla_type(attr) == PAXOS_A_PROPOSAL)
 			fake_take(fake, attr);
@@ -198,7 +205,7 @@ static int run(struct fake *fake, struct seen *seen, struct input *input)
 		.ipc = &ipc,
 		.group = "kv",
 		.input = input,
-		.timeout_ms = 60000,
+		.timeout_ms = fake->busy == UINT_MAX ? 300 : 60000,
 		.context = seen,
 		.done = on_done,
 	};
@@ -294,7 +301,7 @@ static void test_failure(void)
 
 static void test_refusal(void)
 {
-	struct fake fake = { .refuse = ENOENT };
+	struct fake fake = { .refuse = ENOENT }, busy = { .busy = 2 }, full = { .busy = UINT_MAX };
 	struct input input;
 	struct seen seen;
 	int error;
@@ -305,6 +312,14 @@ static void test_refusal(void)
 	       "a refused request fails its first value");
 	tap_ok(!strcmp(pipeline.refusal, "the fake kernel refuses this"),
 	       "with the kernel's own message");
+	make_lines(&input, VALUES, 0);
+	error = run(&busy, &seen, &input);
+	tap_ok(!error && seen.done == VALUES && !seen.failed && busy.in_order,
+	       "a message that finds the queue full is sent again, before any other");
+	make_lines(&input, 3, 0);
+	error = run(&full, &seen, &input);
+	tap_ok(!error && seen.failure.refused && seen.failure.error == ENOBUFS,
+	       "until the timeout");
 }
 
 static void test_sizes(void)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Splits a command of a batch into arguments, with the quotes, backslashes and comments of a POSIX
- * shell.  Nothing is expanded.  A shell operator, such as ; between two commands, is refused where
- * it would otherwise become a value.  This file has no state.
+ * shell.  Nothing is expanded.  A shell operator, such as ; between two commands, is refused
+ * unless it is quoted.  This file has no state.
  */
 #include <errno.h>
 #include <stdbool.h>
@@ -13,13 +13,6 @@
 
 #define SPACE " \t\r\n"
 #define OPERATORS ";&|<>"
-
-/* An operator alone, or a ; behind a word; @plain: its last characters without quotes. */
-static bool is_for_shell(const char *word, size_t length, size_t plain)
-{
-	return plain && (word[length - 1] == ';' ||
-			 (plain == length && strspn(word, OPERATORS) == length));
-}
 
 /* Does @in begin with a backslash that quotes the next character? */
 static bool is_escape(const char *in, char quote)
@@ -32,7 +25,7 @@ static bool is_escape(const char *in, char quote)
 /* Takes one word's quotes off in place: 0, with *@rest behind it, or as words_split(). */
 static int unquote(char *in, char **rest)
 {
-	char *word = in, *out = in, *plain = in;
+	char *out = in;
 	char quote = '\0';
 
 	for (; *in; in++) {
@@ -42,18 +35,18 @@ static int unquote(char *in, char **rest)
 			quote = *in;
 		else if (!quote && strchr(SPACE, *in))
 			break;
+		else if (!quote && strchr(OPERATORS, *in))
+			return -ENOTSUP;
 		else if (is_escape(in, quote))
-			*out++ = *++in, plain = out;
+			*out++ = *++in;
 		else
 			*out++ = *in;
-		if (quote)
-			plain = out;
 	}
 	if (quote)
 		return -EINVAL;
 	*rest = *in ? in + 1 : in;
 	*out = '\0';
-	return is_for_shell(word, out - word, out - plain) ? -ENOTSUP : 0;
+	return 0;
 }
 
 char *words_find_continuation(char *line, struct words_state *state)

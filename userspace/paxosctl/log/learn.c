@@ -10,7 +10,7 @@
  * Without --follow or --local, the node first passes a barrier, so that it has every acknowledged
  * value.  If that fails, its log is still printed, and the command then fails.
  *
- * A dump reports the group's generation, but only the status has the log id.  attach() therefore
+ * A dump reports the group's generation, but only the status has the log's ancestors.  So attach()
  * reads the generation first and the status second, and every later dump must have the same
  * generation.  A generation never returns, so the status describes the log that is printed.
  */
@@ -22,9 +22,10 @@
 
 #include "../commands.h"
 #include "../cli/output.h"
-#include "../../lib/history.h"
 #include "barrier.h"
 #include "decode.h"
+#include "page.h"
+#include "position.h"
 #include "printer.h"
 #include "staleness.h"
 #include "tail.h"
@@ -34,7 +35,6 @@
 #define ABSENT_MS 200		/* between looks for a followed group that is not running */
 #define WAIT_MS 10000		/* for slots to be readable */
 #define ID_TRIES 10		/* the status may get the log id just after the first slot */
-#define PAST_THE_END INT64_MAX	/* a dump from this slot has only its header */
 #define IS_CORRUPT "is corrupt on this node, and no peer has sent it yet: retry, or read it on " \
 	"another node; see paxosctl status %s"
 
@@ -51,6 +51,8 @@ struct learn {
 	uint64_t cursor;	/* next slot to print; 0: the first there is */
 	uint64_t count;		/* slots still to print; 0: no limit */
 	uint64_t end;		/* the first slot not to print; 0: no limit */
+	uint64_t page_end;	/* the cursor after the latest dump, if that fills its page */
+	uint64_t chosen;	/* the commit index at that dump */
 	bool follow;
 	bool sync;		/* until the barrier has been passed */
 	bool local;
@@ -101,6 +103,8 @@ static int on_head(void *context, const struct ipc_log *log)
 		return -EIDRM;
 	if (!learn->cursor)
 		learn->cursor = log->first;
+	learn->page_end = learn->cursor + PAGE_SLOTS;
+	learn->chosen = log->chosen;
 	return 0;
 }
 
@@ -139,23 +143,6 @@ static uint64_t last_slot(const struct learn *learn)
 	return learn->cursor ? learn->cursor - 1 : 0;
 }
 
-/* A salvaged log continues its ancestor for a reader that has only read their common slots. */
-static int check_saved_log(const struct learn *learn, const struct ipc_lineage *lineage)
-{
-	char saved[UUID_TEXT_MAX], id[UUID_TEXT_MAX];
-	uint64_t through;
-
-	text_uuid(learn->saved_log, saved);
-	text_uuid(lineage->id, id);
-	if (!history_shared(lineage, learn->saved_log, &through))
-		return fail(EXIT_MISSING, "group %s has log %s, not %s", learn->group, id, saved);
-	if (through == UINT64_MAX || (learn->cursor && last_slot(learn) <= through))
-		return EXIT_DONE;
-	return fail(EXIT_MISSING,
-		    "group %s has log %s, which agrees with %s only through slot %" PRIu64,
-		    learn->group, id, saved, through);
-}
-
 /* The values of such a node may not be the group's, so it does not help that it has them. */
 static int check_history(const struct learn *learn, const struct ipc_status *status)
 {
@@ -181,7 +168,8 @@ static int check_log(const struct learn *learn, const struct ipc_status *status)
 			    learn->group, last_slot(learn));
 	if (learn->lineage.known || uuid_is_null(learn->saved_log))
 		return EXIT_DONE;
-	return check_saved_log(learn, &status->lineage);
+	return position_check(status, learn->saved_log,
+			      learn->cursor ? last_slot(learn) : UINT64_MAX);
 }
 
 /* Adopts the log that @status describes, and places the cursor.  Returns an errno or a cut. */
@@ -205,19 +193,6 @@ static int adopt_log(struct learn *learn, const struct ipc_status *status, uint6
 	learn->id_final = status->lineage.known && status->delivered;
 	if (status->lineage.known)
 		text_uuid(status->lineage.id, learn->printer.log_id);
-	return 0;
-}
-
-static int take_generation(void *context, const struct ipc_log *log)
-{
-	*(uint64_t *)context = log->generation;
-	return 0;
-}
-
-static int skip_entry(void *context, const struct ipc_entry *entry)
-{
-	(void)context;
-	(void)entry;
 	return 0;
 }
 
@@ -250,14 +225,13 @@ static int check_position(const struct learn *learn, const struct ipc_status *st
 /* Returns an exit status.  If that is 0, *@error may still be an errno or a cut. */
 static int attach(struct learn *learn, int *error)
 {
-	uint64_t generation = 0;
-	const struct ipc_reader reader = { &generation, take_generation, skip_entry };
+	struct ipc_log log = {};
 	struct ipc_status status;
 	int code = EXIT_DONE;
 
-	*error = ipc_learn(learn->ipc, learn->group, PAST_THE_END, 1, &reader);
+	*error = position_read(learn->ipc, learn->group, &log);
 	learn->found |= *error != -ENOENT;
-	if (!*error && !learn->follow && learn->generation && learn->generation != generation)
+	if (!*error && !learn->follow && learn->generation && learn->generation != log.generation)
 		*error = -EIDRM;
 	if (*error)
 		return EXIT_DONE;
@@ -269,7 +243,7 @@ static int attach(struct learn *learn, int *error)
 		code = check_history(learn, &status) ?: check_log(learn, &status) ?:
 		       check_position(learn, &status);
 	if (!code && !*error)
-		*error = adopt_log(learn, &status, generation);
+		*error = adopt_log(learn, &status, log.generation);
 	return code;
 }
 
@@ -370,6 +344,16 @@ static int on_restart(struct learn *learn)
 		    learn->group, last_slot(learn) + 1);
 }
 
+/* Without --follow, the command must end even if the log grows faster than it is printed. */
+static bool has_next_page(struct learn *learn)
+{
+	if (learn->cursor != learn->page_end)
+		return false;
+	if (!learn->follow && !learn->end)
+		learn->end = learn->chosen + 1;
+	return !learn->end || learn->cursor < learn->end;
+}
+
 /* One dump from the cursor.  *@again: another is needed at once. */
 static int pull(struct learn *learn, bool *again)
 {
@@ -380,15 +364,16 @@ static int pull(struct learn *learn, bool *again)
 	if (code)
 		return code;
 	if (!error)
-		error = ipc_learn(learn->ipc, learn->group, learn->cursor, count, &reader);
+		error = page_read(learn->ipc, learn->group, learn->cursor, count, &reader);
 	printer_flush(&learn->printer);
 	*again = error;
 	if (error != -ENOENT && error != -ESHUTDOWN && error != -EAGAIN && error != CUT_NO_ID)
 		learn->waits_us = 0;
 	switch (error) {
 	case 0:
+		*again = has_next_page(learn);
 		/* While slots arrive, a follower needs the status only to see an outage end. */
-		if (learn->done ||
+		if (learn->done || *again ||
 		    (learn->follow && learn->cursor != from && !learn->staleness.since_us))
 			return EXIT_DONE;
 		return on_end(learn);
@@ -442,12 +427,6 @@ static int learn_all(struct learn *learn)
 	return EXIT_DONE;
 }
 
-static bool parse_log_id(struct value *value)
-{
-	return (!uuid_parse(value->text, value->field) && !uuid_is_null(value->field)) ||
-	       value_expects(value, "the log_id that learn --json prints");
-}
-
 #define OPTIONS_OF struct learn
 static const struct option_row learn_options[] = {
 	{ "from", "SLOT", "start here, not at the oldest slot", AS_NUMBER(cursor, 1, INT64_MAX) },
@@ -456,7 +435,7 @@ static const struct option_row learn_options[] = {
 	{ "follow", NULL, "keep printing new slots", AS_FLAG(follow) },
 	{ "local", NULL, "print this node's log, even if it is out of date", AS_FLAG(local) },
 	{ "sync", NULL, "wait for a quorum, and print nothing without one", AS_FLAG(sync) },
-	{ "log", "ID", "fail if the group has another log", AS(parse_log_id, saved_log) },
+	{ "log", "ID", "fail if the group has another log", AS(position_parse_log, saved_log) },
 	{ "raw", NULL, "print only the values, each followed by a newline", AS_FLAG(printer.raw) },
 	{ "null", NULL, "like --raw, but end each value with NUL", 'z', AS_FLAG(printer.null) },
 	{ "decode", NULL, "show the times and values of a libpaxos program",

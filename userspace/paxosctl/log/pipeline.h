@@ -48,6 +48,7 @@ struct pipeline {
 	bool ordered;		/* ask the kernel to keep the values in order */
 	bool conditional;	/* the log's last value must be in slot @after */
 	uint64_t after;
+	uint64_t generation;	/* that the group must have; 0: any */
 	uint64_t checksum;	/* of the values taken from the input so far; 0: not computed */
 	bool singly;		/* keep only one in flight; done() may then use @value */
 	uint64_t skip_through;	/* do not propose the values through this number */
@@ -63,6 +64,14 @@ struct pipeline {
 	const void *value;	/* the last one that was sent */
 	size_t length;
 	struct backlog backlog;
+	uint64_t message;	/* the first flight of the latest message */
+	uint64_t built_us;	/* when it was first sent */
+	uint64_t resend_us;	/* a full queue has refused it, so repeat it then; else 0 */
+	enum {
+		OVERFLOW_NONE,
+		OVERFLOW_SEEN,	/* the module keeps answers for this socket */
+		OVERFLOW_ASKED,
+	} overflow;
 	uint64_t heard_us;
 	uint64_t progress_us;	/* when a value was last reported as chosen */
 	bool idle;		/* the input has paused, with nothing in flight */

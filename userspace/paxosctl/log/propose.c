@@ -20,6 +20,7 @@
 #include "outcome.h"
 #include "../cli/output.h"
 #include "pipeline.h"
+#include "position.h"
 #include "../cli/text.h"
 #include "stream.h"
 
@@ -29,6 +30,8 @@ struct propose {
 	struct stream stream;
 	struct progress progress;
 	const char *path;
+	uint8_t log[16];	/* --log, or zeroes */
+	uint64_t since;
 	bool rows;		/* a row per value, else a summary */
 	bool many;
 	uint64_t started_us;
@@ -277,7 +280,7 @@ static int propose_input(struct propose *propose)
 	int error, code = propose->many ? stream_begin(&propose->stream, &propose->pipeline) : 0;
 
 	if (propose->pipeline.conditional)
-		code = condition_begin(&propose->pipeline);
+		code = condition_begin(&propose->pipeline, "--after");
 	if (code)
 		return code;
 	propose->rows = !propose->input.lines || !shown;
@@ -333,6 +336,8 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 /* A sequence number is that of one value.  Non-empty lines are numbered from 1. */
 static int check_client(const struct args *args, const struct propose *propose)
 {
+	if (args_has(args, "since") && !propose->pipeline.client)
+		return args_fail(args, "--since needs --client");
 	if (propose->input.lines && !propose->pipeline.sequence)
 		return EXIT_DONE;
 	if (propose->input.lines)
@@ -368,8 +373,20 @@ static const struct option_row propose_options[] = {
 	  AS_NUMBER(pipeline.sequence, 1, PAXOS_SLOT_LIMIT) },
 	{ "after", "SLOT", "append only if the last value is in SLOT; 0: if there is none",
 	  AS_NUMBER(pipeline.after, 0, PAXOS_AFTER_MAX) },
+	{ "log", "ID", "fail if the group has another log", AS(position_parse_log, log) },
+	{ "since", "SLOT", "the client is newer than SLOT; fail if it may be forgotten",
+	  AS_NUMBER(since, 0, PAXOS_AFTER_MAX) },
 	{ 0 },
 };
+
+static int check_guards(struct propose *propose, const struct args *args)
+{
+	int code = args_has(args, "log") ? condition_check_log(&propose->pipeline, propose->log) : 0;
+
+	if (code || !args_has(args, "since"))
+		return code;
+	return condition_check_client(&propose->pipeline, propose->since);
+}
 
 static int propose_run(const struct args *args)
 {
@@ -396,7 +413,8 @@ static int propose_run(const struct args *args)
 	propose.pipeline.done = on_done;
 	propose.pipeline.ipc = ipc_get(&code);
 	if (propose.pipeline.ipc)
-		code = check_values(&propose) ?: propose_input(&propose);
+		code = check_values(&propose) ?: check_guards(&propose, args) ?:
+		       propose_input(&propose);
 	/* This withdraws the values that still wait, also if a batch continues. */
 	if (propose.pipeline.gave_up)
 		ipc_close();
