@@ -216,6 +216,7 @@ install: $(tool) install-library
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/prometheus contrib/prometheus/alerts.yml
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/ansible contrib/ansible/group.yml
 	install -D -m 0644 -t $(DESTDIR)$(docdir)/systemd contrib/systemd/lock.conf
+	install -D -m 0755 -t $(DESTDIR)$(docdir)/scripts examples/scripts/*
 	install -d -m 0755 $(DESTDIR)$(docdir)/bpftrace $(DESTDIR)$(docdir)/grafana
 	for guide in $(wildcard docs/*.md); do install -m 0644 $$guide $(DESTDIR)$(docdir) || exit; done
 	install -m 0755 contrib/bpftrace/*.bt $(DESTDIR)$(docdir)/bpftrace
@@ -230,7 +231,7 @@ uninstall:
 		"$(abspath $(DESTDIR))" {} +
 	rm -rf build/installed $(DESTDIR)$(pythondir)/paxos/__pycache__
 	$(update_cache)
-	for folder in $(addprefix $(docdir)/,ansible bpftrace grafana prometheus systemd examples/module examples) \
+	for folder in $(addprefix $(docdir)/,ansible bpftrace grafana prometheus scripts systemd examples/module examples) \
 		$(docdir) $(libexecdir)/paxos $(pythondir)/paxos $(datadir)/paxos $(sysconfdir)/paxos; do \
 		[ ! -d $(DESTDIR)$$folder ] || \
 			rmdir --ignore-fail-on-non-empty $(DESTDIR)$$folder || exit; \

@@ -11,7 +11,7 @@ part ci selftests 123 - "Configuration files, netlink, permissions, hostile inpu
 	checked_selftests FZPU "$interface_files hostile teardown"
 part ci protocol 156 - "Modes, leader transfer, membership, trimming, deduplication and streams." \
 	in_guest stock full 1500 \
-	"modes transfer members full trim sessions streams retries conditions retain history window" \
+	"modes transfer members full trim sessions streams retries conditions clients retain history window" \
 	--virtual-time --file /sbin/mkfs.ext4:/bin/
 part ci timing 190 - "Delays, priority, memory pressure, learners, callbacks, barriers, costs and fairness." \
 	in_guest stock full 1500 "delay priority memory learner callbacks barrier reader costs fairness planned" --virtual-time
@@ -36,6 +36,9 @@ part release protocol-long 420 - "Bad links, MTUs, NAT, two networks, stale and 
 	in_guest stock "$(sized lab long)" 2400 \
 	"mtu modes full trim inspect rollback salvage stalls freezer strict admin links nat networks conditions retain history window" \
 	--virtual-time --file={/usr/sbin/nft,/sbin/mkfs.ext4}:/bin/
+part release clients 300 - "The example scripts after 20,000 client ids, and 256 producers at once." \
+	in_guest stock lab 3000 "clients scripts" --virtual-time --memory 2048 \
+	--file userspace/examples/scripts:/scripts --file={/sbin/mkfs.ext4,/usr/bin/{flock,stat}}:/bin/
 part release stacks 60 - "Bonds, VLANs, VXLAN, extreme MTUs, a stateful firewall and fq." \
 	server_stacks
 part release reports 100 - "Members report their claims, and a tie-breaker trims by itself." report_tests

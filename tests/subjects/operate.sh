@@ -18,7 +18,7 @@ part release setup 60 - "Host names under glibc's and systemd's resolvers, and t
 	with_resolvers in_guest stock full 900 enroll-setup --virtual-time
 part release upkeep 200 - "key rotate, resize, backup and recover under load, and killed at each step." \
 	in_guest stock lab 1800 upkeep "${with_ext4[@]}" --memory 1536
-part release forks 60 - "The advice after restored disks repairs each kind of application." fork_tests
+part release forks 150 - "The advice after restored disks repairs each kind of application." fork_tests
 part release diverged 30 - "backup, resize and recover on a node whose history differs from the majority's." \
 	in_guest stock full 900 diverged "${with_ext4[@]}"
 part release growth 110 - "resize stops a node only briefly and wastes no space; a restore formats little." \

@@ -43,6 +43,7 @@ wanted() { # prefix
 		.$1/share/doc/paxos/prometheus/alerts.yml
 		.$1/share/doc/paxos/ansible/group.yml
 		.$1/share/doc/paxos/systemd/lock.conf
+		$(printf '%s\n' ".$1"/share/doc/paxos/scripts/{consume,increment,ship-log})
 		./etc/needrestart/conf.d/paxos.conf
 		.$1/lib/udev/rules.d/61-paxos.rules
 		.$1/sbin/paxosctl

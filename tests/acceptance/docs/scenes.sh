@@ -53,11 +53,6 @@ make_mistake() {
 	on 1 'ask "SET greeting hello" && ask "SET greeting oops" && ask SAVE'
 }
 
-install_script() { # name: the guide's script that begins with it
-	awk -v name="$1" '/^```/ { inside = 0 } $1 == "#" && $2 == name { inside = 1; print previous }
-		inside; { previous = $0 }' /raw-log.md >"/bin/$1" && chmod +x "/bin/$1"
-}
-
 before() { # scene [application]
 	[ "${2-}" = "$application" ] || reusable=false
 	application=${2-}
@@ -83,8 +78,6 @@ before() { # scene [application]
 	install-a-snapshot) trim_without_host3 && sleep 4 ;;
 	restore-a-backup-of-the-log)
 		on 1 'paxosctl backup kv kv.backup' && lose_disk 1 && lose_disk 2 && lose_disk 3 ;;
-	ship-a-growing-file) install_script ship-log ;;
-	keep-a-counter) install_script increment ;;
 	rotate-the-key) old_key=$(key_id) ;;
 	esac
 }
@@ -94,29 +87,21 @@ settled_on() { sleep 0.6 && on "$@"; }
 
 # The guide's command has read the whole log, and its position leads to the next value.
 consumer_resumes() {
-	local slot log
-	read -r slot log </hosts/1/position && on 1 'paxosctl propose kv later' &&
-		on 1 "paxosctl -j learn kv --count $slot | cmp - entries && grep hello entries" &&
-		[ "$(on 2 "paxosctl learn kv --raw --sync --from $((slot + 1)) --log $log")" = later ] &&
-		on 1 'rm position entries'
+	on 1 'paxosctl propose kv later && consume kv /srv/consumed &&
+		paxosctl -j learn kv | cmp - /srv/consumed/entries && rm -r /srv/consumed'
 }
 
-# Runs the guide's commands again: the first prepares the consumer, and the second is the consumer.
-consumer() { # directory 1|2
-	awk -v wanted="$2" '/^## / { here = /Resume a consumer/ } /^```/ { code = !code; next }
-		here && code { count += sub(/^host1# /, ""); if (count == wanted) print }' \
-		/raw-log.md >/tmp/consumer && on 1 "cd $1 && . /tmp/consumer"
-}
+consumer() { on 1 "consume kv $1"; } # directory
 
 # The consumer starts on a trimmed log.  A copy of its disk has what a power cut would leave: ext4
 # has committed its journal after 7 s, but has not written other data yet.
 consumer_survives_power_cut() {
 	on 1 'paxosctl trim kv 1 && mkdir before after && truncate -s 8M /tmp/disk &&
 		mkfs.ext4 -q /tmp/disk && mount -o loop /tmp/disk before' &&
-		consumer before 1 && consumer before 2 && sync &&
-		on 1 'seq 5 | paxosctl propose kv --lines' && consumer before 2 && sleep 7 &&
+		consumer before && sync &&
+		on 1 'seq 5 | paxosctl propose kv --lines' && consumer before && sleep 7 &&
 		on 1 'cp /tmp/disk /tmp/cut && mount -o loop /tmp/cut after &&
-			printf "{\"slo" >>after/entries && paxosctl propose kv last' && consumer after 2 &&
+			printf "{\"slo" >>after/entries && paxosctl propose kv last' && consumer after &&
 		on 1 'grep -vx "{\"slo" after/entries | cmp - <(paxosctl -j learn kv) &&
 			umount -d before after && rm -r before after /tmp/disk /tmp/cut'
 }
