@@ -633,7 +633,7 @@ int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
  * @timeout: in jiffies; 0 means the default of ten seconds
  * @slot: on success, set to the slot that a condition must name; 0 if the log has no value
  *
- * The read is linearizable, and writes nothing.  The slot may be trimmed, or not yet delivered here.
+ * The read is linearizable, and writes nothing.  The slot may be trimmed, or not yet delivered.
  *
  * Context: as for paxos_barrier().
  * Return: as for paxos_barrier(); -EAGAIN: this node lags behind a leader of version 0.8.0.

@@ -20,7 +20,7 @@ struct paxos_admission {
 	bool admitted;
 	int refusal;			/* why the machine must not use the group, or 0 */
 	u8 log[16];
-	u64 next;			/* the slot to compare; 0: the identity is not accepted yet */
+	u64 next;			/* the slot to compare; 0: the log id is unchecked */
 	u64 barrier_ms;			/* none is requested before this time */
 };
 

@@ -155,7 +155,8 @@ static void test_words(void)
 	       splits("learn kv > file") == -ENOTSUP && splits("propose kv a && leader kv") == -ENOTSUP,
 	       "what a shell would not take for a word is refused");
 	tap_ok(splits("propose kv 'one;' \"|\" \\; a'<'b") == 6, "and taken in quotes");
-	tap_ok(splits("propose kv a >/dev/null") == -ENOTSUP && splits("propose kv a;b") == -ENOTSUP &&
+	tap_ok(splits("propose kv a >/dev/null") == -ENOTSUP &&
+	       splits("propose kv a;b") == -ENOTSUP &&
 	       splits("propose kv a 2>&1") == -ENOTSUP && splits("propose kv x&") == -ENOTSUP,
 	       "an operator inside a word is refused too");
 }

@@ -41,7 +41,8 @@ static void expect_refusal(void)
 	expect(a->error, -EXDEV);
 	require(reason_has(a, "another history") && a->saves == saves);
 	after = disk_read(&a->process.disk, "snapshot");
-	require(after.size == before.size && (!after.size || !memcmp(after.data, before.data, after.size)));
+	require(after.size == before.size &&
+		(!after.size || !memcmp(after.data, before.data, after.size)));
 	free(before.data);
 	free(after.data);
 }

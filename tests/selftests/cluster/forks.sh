@@ -64,7 +64,7 @@ all_have() { # sum
 
 # The common history adds 1, the one of host 1 adds 2, and the majority's adds 8.
 forks() {
-	each clear 1 2 3 && new_group --size 16M --for "$kind" --gid $redis_users && each start 1 2 3 &&
+	each clear 1 2 3 && new_group --size 16M --for "$kind" --gid "$redis_users" && each start 1 2 3 &&
 		px 1 -t 30 wait kv restored &&
 		app add 1 1 && all_have 1 && sleep 1 && take_images 2 3 && app add 1 2 && app save 1 &&
 		sleep 1 && each stop 1 2 3 && stop_hosts 2 3 1 && restore_images 2 3 && each clear 2 3 &&

@@ -84,7 +84,7 @@ producers_share_full_queue() { # producers lines
 		wait "${pids[i - 1]}" && sort -nc "/tmp/slots.$i" && is "$2" grep -c . "/tmp/slots.$i" ||
 			status=1
 	done >/dev/null
-	((!status)) && is $(($1 * $2)) eval 'json_value values "$(px 1 -j stats kv)"'
+	((!status)) && is $(($1 * $2)) json_value values "$(px 1 -j stats kv)"
 }
 
 begin "reads and guards"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Makes the mistakes with the kernel API that paxos.ko can detect, on the groups kv and misuse of
- * insmod's network namespace.  An undetected one crashes or hangs the host, or is logged as "FAILED".
+ * insmod's network namespace.  An undetected one crashes or hangs the host, or logs "FAILED".
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
@@ -148,7 +148,8 @@ static void misuse_machine(struct net *net)
 	await_call();
 	local_bh_disable();
 	CHECK(paxos_machine_sync(machine, 0) == -EDEADLK);
-	CHECK(!paxos_machine_submit(machine, "close", 5) && !paxos_machine_submit(machine, "close", 5));
+	CHECK(!paxos_machine_submit(machine, "close", 5));
+	CHECK(!paxos_machine_submit(machine, "close", 5));
 	local_bh_enable();
 	await_call();
 	paxos_machine_close(machine);

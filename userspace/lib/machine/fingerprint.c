@@ -30,7 +30,9 @@ static uint64_t larger(uint64_t a, uint64_t b)
 /* An entry's head has a random origin and a number. */
 static uint64_t hash_of(const void *value, size_t size)
 {
-	return value ? XXH64(value, size < ENTRY_HEAD_BYTES ? size : ENTRY_HEAD_BYTES, size) | 1 : 0;
+	if (!value)
+		return 0;
+	return XXH64(value, size < ENTRY_HEAD_BYTES ? size : ENTRY_HEAD_BYTES, size) | 1;
 }
 
 void fingerprint_note(struct paxos *paxos, uint64_t slot, const void *value, size_t size)
@@ -141,7 +143,8 @@ static int refuse(struct paxos *paxos, uint64_t slot)
 
 	if (paxos->options.sync)
 		return machine_fail(paxos, -EXDEV,
-				    "the application's storage %s (slot %" PRIu64 "). " ADVICE_STORAGE,
+				    "the application's storage %s (slot %" PRIu64 "). "
+				    ADVICE_STORAGE,
 				    why, slot, paxos->directory);
 	if (paxos->fingerprint.written < paxos->fingerprint.through)
 		return machine_fail(paxos, -EXDEV,
@@ -262,7 +265,8 @@ bool fingerprint_waits(const struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
 
-	return !fingerprint_allows_sending(paxos) && !journal_fills(status) && !journal_full(status);
+	return !fingerprint_allows_sending(paxos) && !journal_fills(status) &&
+	       !journal_full(status);
 }
 
 bool fingerprint_allows(const struct fingerprint *fingerprint, uint64_t slot)

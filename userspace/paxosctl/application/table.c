@@ -23,7 +23,8 @@ static const struct {
 		"the log contains another application's data; locks need a new group" },
 	[PAXOS_LOCK_TOO_NEW] = { "too-new", "the log needs a newer paxos_lock module" },
 	[PAXOS_LOCK_STOPPED] = { "stopped",
-		"the group was stopped, this node was removed, or its log is unreadable or differs" },
+		"the group was stopped, this node was removed, or its log is unreadable or differs"
+	},
 };
 
 #define HEALTHS (sizeof(healths) / sizeof(healths[0]))

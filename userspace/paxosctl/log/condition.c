@@ -83,9 +83,9 @@ static int probe_client(const struct pipeline *pipeline, uint64_t generation, ui
 	if (answer.error == EBADSLT || answer.error == EEXIST)
 		return EXIT_DONE;
 	if (answer.error != ESTALE)
-		return fail(EXIT_UNHEALTHY, "nothing was proposed: no majority confirmed in time that client %" PRIu64 " is still known",
-			    pipeline->client);
-	return fail(EXIT_UNKNOWN, "nothing was proposed: the log may have forgotten what client %" PRIu64
+		return fail(EXIT_UNHEALTHY, "nothing was proposed: no majority confirmed in time that the client is still known");
+	return fail(EXIT_UNKNOWN,
+		    "nothing was proposed: the log may have forgotten what client %" PRIu64
 		    " has proposed since slot %" PRIu64 ": " STREAM_USE_NEW_ID,
 		    pipeline->client, since);
 }

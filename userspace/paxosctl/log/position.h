@@ -9,7 +9,7 @@ struct value;
 /* Parses the option --log into 16 bytes. */
 bool position_parse_log(struct value *value);
 /*
- * Refuses the position @slot of log @saved, unless it is also one in the log that @status describes.
+ * Refuses the position @slot of log @saved, unless it is also one in the log of @status.
  * UINT64_MAX requires the same log.  Returns an exit status.
  */
 int position_check(const struct ipc_status *status, const uint8_t saved[16], uint64_t slot);

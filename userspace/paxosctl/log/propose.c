@@ -381,8 +381,10 @@ static const struct option_row propose_options[] = {
 
 static int check_guards(struct propose *propose, const struct args *args)
 {
-	int code = args_has(args, "log") ? condition_check_log(&propose->pipeline, propose->log) : 0;
+	int code = EXIT_DONE;
 
+	if (args_has(args, "log"))
+		code = condition_check_log(&propose->pipeline, propose->log);
 	if (code || !args_has(args, "since"))
 		return code;
 	return condition_check_client(&propose->pipeline, propose->since);
