@@ -636,7 +636,7 @@ int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
  * The read is linearizable, and writes nothing.  The slot may be trimmed, or not yet delivered.
  *
  * Context: as for paxos_barrier().
- * Return: as for paxos_barrier(); -EAGAIN: this node lags behind a leader of version 0.8.0.
+ * Return: as for paxos_barrier(); -EAGAIN: this node lags behind a peer of version 0.8.0.
  */
 int paxos_last_value(struct paxos_group *group, unsigned long timeout, u64 *slot)
 {

@@ -316,7 +316,6 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 		return -EINVAL;
 	if (learner->group)
 		return -EBUSY;
-	INIT_DELAYED_WORK(&learner->work, learn_work);
 	learner->queue = READ_ONCE(group->pins.storage) ? paxos_storage_workqueue :
 							  paxos_callback_workqueue;
 	learner->next = from;
@@ -328,6 +327,7 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	} else if (paxos_unloading(belongs_to, learner)) {
 		err = -ENODEV;
 	} else {
+		INIT_DELAYED_WORK(&learner->work, learn_work);
 		kref_get(&group->refs);
 		set_group(learner, group);
 		list_add_tail(&learner->node, &learners->list);
@@ -353,11 +353,21 @@ void paxos_learn_resume(struct paxos_learner *learner)
 	raw_spin_unlock_irqrestore(&resume_lock, flags);
 }
 
-static bool in_any_callback(void)
+/* The current work item may have freed itself, so only its address is compared. */
+static bool in_any_callback(const struct paxos_learner *stopping)
 {
 	const struct work_struct *work = current_work();
+	bool found = work == &stopping->work.work;
+	const struct paxos_learner *learner;
+	struct paxos_group *group = NULL;
 
-	return (work && work->func == learn_work) || paxos_in_done_fn();
+	while (work && (group = paxos_group_next(group))) {
+		spin_lock(&group->learners.lock);
+		list_for_each_entry(learner, &group->learners.list, node)
+			found |= work == &learner->work.work;
+		spin_unlock(&group->learners.lock);
+	}
+	return found || paxos_in_done_fn();
 }
 
 /* Return false if a callback of @learner does not return, perhaps because it awaits the caller. */
@@ -392,7 +402,7 @@ void paxos_learn_stop(struct paxos_learner *learner)
 {
 	struct paxos_group *group = learner ? learner->group : NULL;
 
-	if (!group || (in_any_callback() && !end_from_callback(learner)))
+	if (!group || (in_any_callback(learner) && !end_from_callback(learner)))
 		return;
 	silence(learner);
 	set_group(learner, NULL);

@@ -45,7 +45,7 @@ static int call_doit(struct sk_buff *skb, struct genl_info *info,
 	if (!err || err == -EINTR)
 		return err;
 	/* Only an empty socket is sure to have space for the refusal. */
-	if (!skb_queue_empty_lockless(&NETLINK_CB(skb).sk->sk_receive_queue) &&
+	if (err != -ENOMEM && !skb_queue_empty_lockless(&NETLINK_CB(skb).sk->sk_receive_queue) &&
 	    paxos_requester_refuse(skb, info, err))
 		return -EINTR;
 	return send_error(skb, info->nlhdr, err, &buf);

@@ -141,7 +141,8 @@ int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
 	      const struct ipc_reader *reader)
 {
 	int error = is_down() ? -ENOENT : from && from < node.first ? -ESTALE :
-		    reader->head(reader->context, &(struct ipc_log) { node.first, 0, 1 });
+		    reader->head(reader->context,
+				 &(struct ipc_log) { .first = node.first, .generation = 1 });
 
 	for (uint64_t slot = from ?: node.first; !error && slot <= delivered(); slot++) {
 		unsigned char value[ENTRY_HEAD_BYTES + 12] = { scene.log[slot - 1] };

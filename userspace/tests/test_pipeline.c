@@ -158,6 +158,18 @@ static void fake_request(struct fake *fake, struct nlmsghdr *request)
 		fake_answer(fake, request->nlmsg_seq);
 }
 
+static bool slow_sender;
+
+/* Lets the fake answer before the tool continues. */
+ssize_t sendto(int fd, const void *data, size_t length, int flags, __CONST_SOCKADDR_ARG, socklen_t)
+{
+	ssize_t sent = send(fd, data, length, flags);
+
+	if (slow_sender)
+		usleep(50000);
+	return sent;
+}
+
 static void *fake_run(void *context)
 {
 	struct fake *fake = context;
@@ -316,6 +328,12 @@ static void test_refusal(void)
 	error = run(&busy, &seen, &input);
 	tap_ok(!error && seen.done == VALUES && !seen.failed && busy.in_order,
 	       "a message that finds the queue full is sent again, before any other");
+	slow_sender = true;
+	make_lines(&input, VALUES, 0);
+	busy = (struct fake) { .busy = 1 };
+	error = run(&busy, &seen, &input);
+	tap_ok(!error && seen.done == VALUES, "the stream goes on if that is answered at once");
+	slow_sender = false;
 	make_lines(&input, 3, 0);
 	error = run(&full, &seen, &input);
 	tap_ok(!error && seen.failure.refused && seen.failure.error == ENOBUFS,

@@ -123,7 +123,7 @@ static void restart(void)
 	check(paxos_learn_start(group, 1, &learner) == -ESHUTDOWN, "the next start fails");
 	paxos_group_put(group);
 	paxos_learn_resume(&learner);
-	flush_delayed_work(&learner.work);
+	schedule_timeout_uninterruptible(HZ / 10);
 	check(!completion_done(&stopped), "the learner is not resumed");
 	paxos_learn_stop(&learner);
 }

@@ -69,7 +69,7 @@ static int probe_client(const struct pipeline *pipeline, uint64_t generation, ui
 	struct pipeline probe = {
 		.ipc = pipeline->ipc, .group = pipeline->group, .input = &input,
 		.timeout_ms = pipeline->timeout_ms, .generation = generation,
-		.client = pipeline->client, .sequence = pipeline->sequence ?: 1,
+		.client = pipeline->client, .sequence = 1,
 		.conditional = true, .after = since, .context = &answer, .done = on_probed,
 	};
 	int error;

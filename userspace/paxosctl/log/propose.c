@@ -336,8 +336,8 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 /* A sequence number is that of one value.  Non-empty lines are numbered from 1. */
 static int check_client(const struct args *args, const struct propose *propose)
 {
-	if (args_has(args, "since") && !propose->pipeline.client)
-		return args_fail(args, "--since needs --client");
+	if (args_has(args, "since") && !(propose->pipeline.client && propose->input.lines))
+		return args_fail(args, "--since needs --client and --lines");
 	if (propose->input.lines && !propose->pipeline.sequence)
 		return EXIT_DONE;
 	if (propose->input.lines)
