@@ -63,8 +63,10 @@ reads_through_old_host() {
 	block 3 2 && px 3 propose kv around && px 3 -t 20 barrier kv && unblock 3 2
 }
 
+# The old host returns without retain, which would trim the slots before they are counted.
 keeps_slots_for_old_host() {
-	stop_node 1 && values 2 1500 && sleep 2 && start_node 1 3 && px 1 -t 20 wait kv ready &&
+	stop_node 1 && values 2 1500 && sleep 2 && is 1 field 2 first && is 1 field 3 first &&
+		options="--mode basic" start_node 1 3 && px 1 -t 20 wait kv ready &&
 		is 1500 eval 'px 1 learn kv --raw | grep -c ^value'
 }
 

@@ -232,9 +232,11 @@ wide_input() { # name count: lines of 32,000 bytes
 
 # Runs a command, and then repairs the links.
 slowly() {
-	local status=0
+	local i status=0
 	"$@" || status=$?
 	netem 3 off
+	# Datagrams that wait for ARP would arrive during the next create, as if their node still ran.
+	for i in 1 2 3; do at $i ip neigh flush dev eth0 nud all; done
 	return $status
 }
 
