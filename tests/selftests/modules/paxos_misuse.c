@@ -5,7 +5,6 @@
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
-#include <linux/freezer.h>
 #include <linux/kthread.h>
 #include <linux/module.h>
 #include <linux/nsproxy.h>
@@ -198,7 +197,8 @@ static int wait_freezably(void *unused)
 {
 	u64 slot;
 
-	set_freezable();
+	/* set_freezable() does nothing in a kernel that cannot sleep. */
+	current->flags &= ~PF_NOFREEZE;
 	CHECK(!paxos_barrier(group, PATIENCE, &slot));
 	complete(&called);
 	while (!kthread_should_stop())
