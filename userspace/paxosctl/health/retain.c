@@ -47,11 +47,13 @@ void retain_warn_of_size(const struct ipc_group_add *add, uint64_t size, const c
 			add->retain, (uint64_t)(needed / MIB), (uint64_t)(size / MIB), file);
 }
 
-/* Does retain keep slots for @peer, in a journal that may soon need their space? */
+/* Does @peer lack slots whose space the journal may soon need, or has already taken? */
 static bool is_at_risk(const struct ipc_status *status, const struct ipc_peer *peer)
 {
 	return status->retain && peer->member && peer->health != PAXOS_HEALTH_OK &&
-	       peer->durable < status->delivered && journal_filled(status) >= WARN_PERCENT;
+	       peer->durable < status->delivered &&
+	       (journal_filled(status) >= WARN_PERCENT ||
+		(status->lacks_space && peer->durable + 1 < status->first));
 }
 
 void retain_list_flaws(const struct ipc_status *status, FILE *file)
