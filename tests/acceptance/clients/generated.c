@@ -27,7 +27,7 @@ static void print_slots(const struct paxos_result *result, unsigned int count)
 static void print_head(struct ynl_sock *socket, const char *group)
 {
 	struct paxos_learn_req_dump *learn = paxos_learn_req_dump_alloc();
-	struct paxos_learn_list *list;
+	struct paxos_learn_rsp_list *list;
 
 	paxos_learn_req_dump_set_group(learn, group);
 	paxos_learn_req_dump_set_count(learn, 1);
