@@ -120,13 +120,14 @@ static void set_cut(struct sim *sim, u32 node, u32 others, bool cut)
 	}
 }
 
-/* The bounds are stated for a leader, the default timeouts on all hosts, and free journal space. */
+/* The bounds are stated for a leader, true clocks, the default timeouts, and free journal space. */
 void rate_configure(struct config *config)
 {
 	config->mode = PAXOS_MODE_MULTI;
 	config->heartbeat_ms = 100;
 	config->election_ms = 1000;
 	config->uneven = 1;
+	config->drift_permille = 0;
 	config->loses = false;
 	config->small_ring = false;
 	config->ring_size = 48 << 20;
