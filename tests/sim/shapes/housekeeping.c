@@ -228,6 +228,30 @@ static bool no_round_is_due(struct sim *sim)
 	return true;
 }
 
+/* Only the operator, or a new value, can free a journal that ballots have filled. */
+static void expect_warnings(struct sim *sim)
+{
+	const struct node *node;
+	u32 i;
+
+	for_each_node(i, recover_members(sim)) {
+		node = sim->node[i];
+		if (node->disk.used >= paxos_ring_capacity(&node->disk.ring) &&
+		    paxos_trimming_filling(&node->trimmer.rules) == PAXOS_FILLING_NONE)
+			sim_fail(sim, "report: ballots have filled n%u, without a warning", i + 1);
+	}
+}
+
+/* The operator's trim frees almost nothing, and must not be in the way of the next value. */
+static void trim_too_little(struct sim *sim)
+{
+	struct node *node = any_node(sim);
+
+	trims_request(node, port_min(node->trimmed + 1, node->delivered));
+	settle(sim);
+	one_value(sim);
+}
+
 /* Ballots fill the journals until a trim would be due, until they are full, or for good. */
 static void elections(struct sim *sim)
 {
@@ -245,6 +269,9 @@ static void elections(struct sim *sim)
 		recover_run(sim, sim->now_us + recover_patience_us(sim), no_round_is_due);
 		settle(sim);
 	}
+	expect_warnings(sim);
+	if (!sim_below(sim, 3))
+		trim_too_little(sim);
 }
 
 /* ---- members come and go ---- */
@@ -300,7 +327,7 @@ static void trim_by_hand(struct sim *sim)
 
 	settle(sim);
 	if (sim_below(sim, 2)) {
-		trims_request(node);
+		trims_request(node, node->delivered);
 		trims_everything(node);
 	} else {
 		for_each_node(i, recover_members(sim))

@@ -6,6 +6,7 @@
 #include "trims.h"
 
 #define SLACK	(64u << 10)	/* bytes; the rules measure space in thousandths */
+#define MISSED	100u		/* values; more than a node that keeps up can lack */
 
 bool kept_no_new_values;
 u64 kept_displaced;
@@ -101,4 +102,18 @@ void kept_check_step(struct node *node, const struct paxos_view *view, bool tie_
 		check_trim(node, view, newest, tie_breaker);
 	else if (!tie_breaker)
 		check_skip(node, newest);
+}
+
+/* A node that catches up makes room for the values that it has missed, so it needs no operator. */
+void kept_check_report(const struct node *node, const struct paxos_view *view)
+{
+	const struct paxos_peer_view *peer;
+
+	if (paxos_trimming_filling(&node->trimmer.rules) != PAXOS_FILLING_UNTRIMMED)
+		return;
+	for (peer = view->peer; peer < view->peer + view->peers; peer++)
+		if (peer->up && peer->commit > node->delivered &&
+		    values_after(node->sim, node->delivered, peer->commit, MISSED) == MISSED)
+			sim_fail(node->sim, "report: n%u asks for a trim while it catches up",
+				 node->id);
 }

@@ -197,7 +197,7 @@ static void keep_making_room(struct sim *sim)
 		pass(client, 40);
 		trims_expect_room(sim, since_us);
 		if (!sim_below(sim, 200))
-			trims_request(client);
+			trims_request(client, client->delivered);
 	}
 	recover_expect(sim, "after the large values");
 }

@@ -255,6 +255,8 @@ static void poll(struct node *node)
 		kept_check_step(node, &view, is_tie_breaker(node));
 	}
 	trimmer_submit(node);
+	if (trims.retain)
+		kept_check_report(node, &view);
 	run_operator(node, &view);
 	if (trimmer->kept.application)
 		run_application(node, &view);
@@ -276,10 +278,10 @@ void trims_poll(struct sim *sim)
 	}
 }
 
-/* "paxosctl trim --all", apart from its effect on @node itself. */
-void trims_request(struct node *node)
+/* "paxosctl trim SLOT --all", apart from its effect on @node itself. */
+void trims_request(struct node *node, u64 slot)
 {
-	paxos_replica_trim_all(node->replica, node->delivered, node_clock_us(node));
+	paxos_replica_trim_all(node->replica, slot, node_clock_us(node));
 }
 
 /* The server @node saves its state if it has any, and its operator trims all of its log. */
