@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /* All journals return to an earlier slot, and the log keeps its identity. */
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include "cases.h"
 
 /* Host a applies and saves values that the others never see. */
@@ -155,6 +159,62 @@ CASE(history_a_snapshot_that_is_fetched_during_the_comparison_is_used)
 	trim_peers(group.chosen);
 	node_of(a)->lag_us = 0;
 	catch_up(a);
+}
+
+/* The program of a keeps running, and its new node must trim before it has the last value. */
+CASE(history_a_state_that_is_not_compared_yet_is_not_saved_needlessly)
+{
+	uint64_t saves;
+
+	start_all();
+	host_close(b);
+	host_close(c);
+	write_bytes_through(a, CAPACITY * 7 / 8);
+	world_run(100 * SECOND);
+	write_bytes_through(a, 8 * KIB);
+	saves = a->saves;
+	node_stop(node_of(a));
+	node_replace(node_of(a));
+	node_of(a)->knows_log = true;
+	node_of(a)->lag_us = 50 * SECOND;
+	node_start(node_of(a), 0);
+	await(node_of(a)->trim);
+	expect(a->saves, saves);
+	catch_up(a);
+}
+
+static void block_fingerprint(char path[2 * PATH_BYTES])
+{
+	snprintf(path, 2 * PATH_BYTES, "%s/fingerprint", a->process.disk.path);
+	expect(mkdir(path, 0700), 0);
+}
+
+CASE(history_no_snapshot_is_saved_without_its_fingerprint)
+{
+	char path[2 * PATH_BYTES];
+
+	start_all();
+	block_fingerprint(path);
+	write_bytes_through(b, 8 * KIB);
+	catch_up(a);
+	expect(finish(host_snapshot(a)), -EISDIR);
+	require(!host_info(a).saved);
+	expect(rmdir(path), 0);
+	expect(finish(host_snapshot(a)), 0);
+}
+
+CASE(history_a_storage_warns_while_it_has_no_fingerprint)
+{
+	char path[2 * PATH_BYTES];
+
+	a->storage.enabled = true;
+	start_all();
+	block_fingerprint(path);
+	write_bytes_through(b, 8 * KIB);
+	await(reason_has(a, "fingerprint"));
+	expect(rmdir(path), 0);
+	await(!reason_has(a, "fingerprint"));
+	require(disk_find(&a->process.disk, "fingerprint", path));
 }
 
 CASE(history_a_corrupt_slot_is_not_compared)

@@ -72,47 +72,71 @@ void fingerprint_open(struct paxos *paxos)
 	fingerprint->written = fingerprint->through;
 }
 
-/* An older or missing file only weakens the comparison, so errors are ignored. */
-static void write_file(struct paxos *paxos)
+static int write_file(struct paxos *paxos)
 {
 	struct fingerprint *fingerprint = &paxos->fingerprint;
 	unsigned char bytes[FILE_BYTES], *at;
+	int error;
 
 	at = write_bytes(bytes, fingerprint->log, sizeof(fingerprint->log));
 	at = write_u64(at, fingerprint->slot);
 	at = write_u64(at, fingerprint->hash);
 	at = write_u64(at, fingerprint->through);
 	write_u64(at, XXH64(bytes, SUMMED_BYTES, 0));
-	fingerprint->written = fingerprint->through;
 	if (fingerprint->fd < 0)
 		fingerprint->fd = openat(paxos->store.directory, FILE_NAME,
 					 O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fingerprint->fd >= 0)
-		snap_write(fingerprint->fd, bytes, sizeof(bytes), 0);
+	error = fingerprint->fd < 0 ? -errno : snap_write(fingerprint->fd, bytes, sizeof(bytes), 0);
+	if (!error)
+		fingerprint->written = fingerprint->through;
+	return error;
 }
 
 /* The file is also closed, because the next snapshot may create the directory again. */
-static void sync_file(struct fingerprint *fingerprint)
+static int sync_file(struct fingerprint *fingerprint)
 {
-	fingerprint->synced = fingerprint->written;
+	int error;
+
 	if (fingerprint->fd < 0)
-		return;
-	fdatasync(fingerprint->fd);
+		return 0;
+	error = fdatasync(fingerprint->fd) ? -errno : 0;
 	close(fingerprint->fd);
 	fingerprint->fd = -1;
+	if (error)
+		fingerprint->written = fingerprint->synced;
+	fingerprint->synced = fingerprint->written;
+	return error;
 }
 
-/* A storage can hold any slot that was applied. */
+static int write_if_older(struct paxos *paxos, uint64_t slot)
+{
+	const struct fingerprint *fingerprint = &paxos->fingerprint;
+
+	return fingerprint->written < slot && slot <= fingerprint->through ? write_file(paxos) : 0;
+}
+
+/* An older fingerprint could vouch for a snapshot from another history, so this precedes it. */
+int fingerprint_secure(struct paxos *paxos, uint64_t slot)
+{
+	return write_if_older(paxos, slot) ?: sync_file(&paxos->fingerprint);
+}
+
+/* A storage can hold any slot that was applied.  After an error, the next round tries again. */
 void fingerprint_store(struct paxos *paxos)
 {
 	struct fingerprint *fingerprint = &paxos->fingerprint;
 	uint64_t stored = paxos->options.sync ? paxos->replica.applied :
 						paxos->store.current.end.last;
+	int error = write_if_older(paxos, stored);
 
-	if (fingerprint->written < stored && stored <= fingerprint->through)
-		write_file(paxos);
-	if (fingerprint->synced < machine_saved(paxos))
-		sync_file(fingerprint);
+	if (!error && fingerprint->synced < machine_saved(paxos))
+		error = sync_file(fingerprint);
+	if (error && error != fingerprint->error)
+		machine_warn(paxos, "cannot write %s/" FILE_NAME ": %s", paxos->directory,
+			     strerror(-error));
+	else if (!error && fingerprint->error)
+		paxos->warning[0] = '\0';
+	fingerprint->error = error;
 }
 
 /* ---- the comparison ---- */
@@ -131,10 +155,8 @@ static void forget(struct paxos *paxos)
 
 	fingerprint->slot = 0;
 	fingerprint->through = 0;
-	if (fingerprint->written) {
-		write_file(paxos);
+	if (fingerprint->written && !write_file(paxos))
 		sync_file(fingerprint);
-	}
 }
 
 static int refuse(struct paxos *paxos, uint64_t slot)

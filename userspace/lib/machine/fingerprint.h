@@ -19,6 +19,7 @@ struct fingerprint {
 	int fd;			/* of the file; -1: not open */
 	uint64_t written;	/* @through in the file */
 	uint64_t synced;	/* the same when that was last synced */
+	int error;		/* of the last update, which a warning reports */
 
 	/* Since the group's last start: */
 	bool confirmed;		/* the state belongs to the log */
@@ -32,6 +33,8 @@ struct fingerprint {
 void fingerprint_open(struct paxos *paxos);
 /* Updates the file, if the directory or the storage has become newer than it. */
 void fingerprint_store(struct paxos *paxos);
+/* Makes the file durable for a snapshot of @slot. */
+int fingerprint_secure(struct paxos *paxos, uint64_t slot);
 /* @slot is about to be applied. */
 void fingerprint_note(struct paxos *paxos, uint64_t slot, const void *value, size_t size);
 void fingerprint_restart(struct fingerprint *fingerprint);

@@ -258,11 +258,11 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	bool exists = snap->fd >= 0;
 	bool needed = !paxos->options.sync, behind = needed && goal > paxos->store.durable.last;
 
+	/* The state may belong to another history, but the comparison may have to await a trim. */
+	if (!fingerprint_allows_sending(paxos))
+		return goal && (paxos->keeper.missing || (behind && !extensible));
 	if (paxos->keeper.missing)
 		return true;
-	/* Only a trim is urgent enough to save a state that may belong to another history. */
-	if (!fingerprint_allows_sending(paxos) && !goal)
-		return false;
 	/* A restart could not continue from the directory. */
 	if (!keeper_extensible(paxos) && needed && (exists || status->first > 1))
 		return true;

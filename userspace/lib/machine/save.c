@@ -372,7 +372,8 @@ static void finish_step(struct paxos *paxos)
 			return;
 	}
 	if (!result)
-		result = copy_tail(paxos) ?: commit(paxos);
+		result = copy_tail(paxos) ?: fingerprint_secure(paxos, save->snap.header.slot) ?:
+			 commit(paxos);
 	session_wake(paxos->session);
 	if (result < 0)
 		fail(paxos, result);
