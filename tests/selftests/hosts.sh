@@ -59,3 +59,11 @@ use_ids() { # first last
 }
 
 values() { lines_of value "$2" | px "$1" -t 60 propose kv --lines >/dev/null; } # node count
+
+# The pages in the per-CPU lists are free too.
+free_kib() { awk '/pages free|count:/ { pages += $NF } END { print pages * 4 }' /proc/zoneinfo; }
+
+kib_freed_by_stop() { # node
+	local before
+	sleep 4 && before=$(free_kib) && stop_node "$1" && sleep 4 && echo $(($(free_kib) - before))
+}

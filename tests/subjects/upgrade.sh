@@ -78,6 +78,7 @@ copy_releases() { # selftest file, output directory
 	local tools
 	mkdir "$2/bin" && copy_release "$previous" previous paxoz "$2" || return
 	case $1 in
+	mixed) cp tests/library/guest/build/kv "$2/bin" ;;
 	finalize)
 		# The last release with an older log format
 		copy_release 0.7.0 older paxoy "$2" && tools=$(tests/lab/released "$previous" tools) &&

@@ -100,6 +100,18 @@ follows_advice() { # [forgets]
 
 is_repaired() { forks && follows_advice && all_have 9 && app add 1 4 && all_have 13; }
 
+# The applications keep running, and compare their states when their nodes return.
+all_resize() {
+	local i pids=()
+	each save 1 2 3 && app add 2 16 || return
+	for i in 1 2 3; do
+		on $i resize "$(conf $i)" --size 19M --force &
+		pids+=($!)
+	done
+	for i in "${pids[@]}"; do wait "$i" || return; done
+	all_have 29 && app add 3 32 && all_have 61
+}
+
 # The new node of host 1 cannot get the first slots, but the others still have the disputed one.
 trims_common_slots() {
 	local i
@@ -109,14 +121,23 @@ trims_common_slots() {
 
 is_refused_if_kept() { forks && trims_common_slots && follows_advice forgets && all_have 9; }
 
+# No node can notice this, and the log has no other value in the place of the last one.
+shorter_log_is_refused() {
+	sleep 1 && take_images 2 3 && app add 2 16 && app save 2 && sleep 1 && each stop 1 2 3 &&
+		stop_hosts 1 2 3 && restore_images 2 3 && start_hosts 2 3 && app start 2 &&
+		comes_true 20 app refuses 2
+}
+
 for kind in raw machine libpaxos redis; do
 	[ $kind != machine ] || insmod /paxos_table.ko
 	begin "a fork under the kind $kind"
 	ok "after the advice, all hosts have the majority's values" is_repaired
+	ok "no state is refused after a resize of all hosts at once" all_resize
 	each stop 1 2 3
 	[ $kind != raw ] || continue
 	begin "the application's step is left out"
 	ok "its state is refused and kept, and does not spread" is_refused_if_kept
+	ok "a state that is ahead of the restored log is refused" shorter_log_is_refused
 	each stop 1 2 3
 	[ $kind != machine ] || rmmod paxos_table
 done

@@ -5,15 +5,7 @@
 
 fragment() { echo "$1" >/sys/module/paxos_fragment/parameters/order; } # order; 0 undoes it
 
-# The pages in the per-CPU lists are free too.
-free_kib() { awk '/pages free|count:/ { pages += $NF } END { print pages * 4 }' /proc/zoneinfo; }
-
 numbered() { seq "$1" | awk -v n="$2" '{ printf "%0" n "d\n", $1 }'; } # count length
-
-kib_freed_by_stop() { # node
-	local before
-	sleep 4 && before=$(free_kib) && stop_node "$1" && sleep 4 && echo $(($(free_kib) - before))
-}
 
 values_take_their_size() {
 	local empty full

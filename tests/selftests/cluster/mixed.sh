@@ -76,6 +76,31 @@ trim_spares_claim_of_old_host() {
 		start_node 1 3 && px 1 -t 20 wait kv ready
 }
 
+# The raw log has one value, which an old host wrote, and the no-ops of an election.
+layers_refuse_raw_log() {
+	format_disks 3 && start_cluster 3 && px 1 propose kv blue --after 0 && lead 1 && lead 2 &&
+		stop_cluster 3 && options="--kernel machine" start_cluster 3 && insmod /paxos_table.ko &&
+		comes_true 10 refuses 4 "another application" px 3 status kv --check &&
+		rmmod paxos_table && stop_cluster 3 && start_cluster 3 &&
+		refuses 1 "belongs to another application" at 3 timeout 20 kv kv /tmp/kv &&
+		lacks libpaxos px 3 claim list kv && is blue px 1 learn kv --raw && is blue px 3 learn kv --raw
+}
+
+# The old leader sends its own values, and has no such bound itself.
+memory_is_bounded() {
+	local empty full
+	comes_true 30 lead 1 && empty=$(kib_freed_by_stop 3) && start_node 3 3 &&
+		px 3 -t 20 wait kv ready && long_lines 400 | px 1 -t 60 propose kv --lines >/dev/null &&
+		full=$(kib_freed_by_stop 3) || return
+	echo "$((full - empty)) KiB of values"
+	((full - empty < 128 * 44))
+}
+
+begin "a raw log on two old hosts"
+use previous 1 2 && use new 3
+ok "a state machine and libpaxos on the new host refuse it" layers_refuse_raw_log
+ok "the new host keeps at most 4 MiB of its values in memory" memory_is_bounded
+
 begin "mode basic with retain"
 options="--mode basic --retain 100"
 use previous 1 2 && use new 3
