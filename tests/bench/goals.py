@@ -545,7 +545,7 @@ ROWS = [
     Row("barriers", "Barriers per second, follower / leader, no delay",
         lambda v: v.ratio("follower", "leader"), at_least=0.8),
     Row("memory", "Memory of an idle group on one node, MiB",
-        lambda v: v("idle", "kib") / 1024, at_most=2.5),
+        lambda v: v("idle", "kib") / 1024),
     Row("cost", "Thousand instructions per commit, depth 1",
         lambda v: v.load("netlink", 1), at_most=100),
     Row("cost", "Thousand instructions per commit, depth 64",

@@ -22,6 +22,7 @@ static const struct word {
 	{ "changes", &budget.events[EVENT_CHANGE], 0, 2 },
 	{ "widenings", &budget.events[EVENT_WIDEN], 0, 2 },
 	{ "slots", &budget.slots, FIRST_SLOT, SLOTS_MAX },
+	{ "filled", &budget.filled, 0, SLOTS_MAX - FIRST_SLOT },
 	{ "voters", &budget.voters, 1, NODES - 1 },
 	{ "states", &budget.states, 1, 1000000000 },
 	{ "lazy", &budget.lazy, 0, 1 },

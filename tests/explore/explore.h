@@ -29,7 +29,7 @@
 #define NODES			3
 #define NOW_US			1000000	/* time stands still; timeouts are events */
 #define FIRST_SLOT		2	/* slot 1 is delivered before the search begins */
-#define SLOTS_MAX		7
+#define SLOTS_MAX		11
 #define RECORDS_MAX		64	/* in one journal */
 #define BODY_MAX		2048	/* bytes of a message */
 #define BATCH_MAX		24	/* records of a batch, or messages that wait for it */
@@ -64,6 +64,7 @@ enum event_kind {
 	BUDGETED_KINDS,
 	EVENT_WRITE = BUDGETED_KINDS,
 	EVENT_RECEIVE,			/* argument: a message */
+	EVENT_FILL,			/* only before the search: the leader proposes a no-op */
 };
 
 struct event {
@@ -75,7 +76,7 @@ struct event {
 /* README.md describes each word of a budget. */
 struct budget {
 	u32 events[BUDGETED_KINDS];
-	u32 slots, voters, states;
+	u32 slots, filled, voters, states;
 	u32 lazy, forward, ordered, conditional, broadcast, basic, indirect, relay;
 	u32 audit, crosscheck;
 };
@@ -229,6 +230,7 @@ bool inside_leads(const struct paxos_replica *r);
 u32 inside_barriers(const struct paxos_replica *r);
 bool inside_campaign(struct paxos_replica *r, struct paxos_effects *fx);
 bool inside_heartbeat(struct paxos_replica *r, struct paxos_effects *fx);
+void inside_want_noop(struct paxos_replica *r);
 bool inside_widen(struct paxos_replica *r);
 void inside_feed(struct paxos_replica *r, void (*flush)(void));
 void inside_peers_know(struct paxos_replica *r, u64 slot);

@@ -91,7 +91,7 @@ static void reduce_lsns(struct paxos_replica *r, u64 durable)
 	reduce_lsn(&r->journal.commit.lsn, durable);
 	reduce_lsn(&r->journal.commit.previous_lsn, durable);
 	reduce_lsn(&r->snapshot.base_lsn, durable);
-	for (u32 i = 0; i < PAXOS_SLOTS; i++)
+	for (u32 i = 0; i < PAXOS_WIDE_SLOTS; i++)
 		reduce_lsn(&r->slot[i].lsn, durable);
 	CLEAR(r->journal.durable_lsn);
 	CLEAR(r->journal.awaited_lsn);
@@ -214,7 +214,7 @@ static void reduce_promise(struct paxos_promise *promise)
 		CLEAR(*promise);
 	CLEAR(promise->number);
 	CLEAR(promise->sent_us);
-	for (u32 i = 0; i < PAXOS_AHEAD; i++) {
+	for (u32 i = 0; i < PAXOS_WIDE_AHEAD; i++) {
 		struct paxos_item *item = &promise->item[i];
 		struct paxos_entry entry = item->entry;
 
@@ -263,7 +263,7 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	reduce_votes(r);
 	for (u32 i = 0; i < NODES; i++)
 		reduce_peer(&r->peer[i]);
-	for (u32 i = 0; i < PAXOS_SLOTS; i++)
+	for (u32 i = 0; i < PAXOS_WIDE_SLOTS; i++)
 		reduce_slot(r, &r->slot[i]);
 	for (u32 i = r->phase1.faults; i < PAXOS_FAULTS_MAX; i++)
 		CLEAR(r->phase1.fault[i]);

@@ -68,6 +68,11 @@ bool inside_heartbeat(struct paxos_replica *r, struct paxos_effects *fx)
 	return true;
 }
 
+void inside_want_noop(struct paxos_replica *r)
+{
+	r->proposer.noop_due = true;
+}
+
 /* As if a follower had asked the leader for a wide window. */
 bool inside_widen(struct paxos_replica *r)
 {

@@ -410,6 +410,9 @@ static bool run(struct event event)
 		return change_voters();
 	case EVENT_WIDEN:
 		return inside_widen(&node->replica);
+	case EVENT_FILL:
+		inside_want_noop(&node->replica);
+		return true;
 	case EVENT_WRITE:
 		if (!node->disk.writing)
 			return false;

@@ -21,9 +21,9 @@
 #define PAXOS_WINDOW			2u
 #define PAXOS_WIDE_WINDOW		4u
 #define PAXOS_PIPELINE_MIN		PAXOS_WIDE_WINDOW
-#define PAXOS_SLOTS			16u
-#define PAXOS_WIDE_SLOTS		PAXOS_SLOTS
-#define PAXOS_AHEAD			8u
+#define PAXOS_SLOTS			8u
+#define PAXOS_WIDE_SLOTS		16u
+#define PAXOS_AHEAD			4u
 #define PAXOS_DEDUP_WINDOW		64u
 #define PAXOS_WIDE_DEDUP_WINDOW		PAXOS_DEDUP_WINDOW
 #define PAXOS_HISTORY_RECENT		1u
@@ -39,7 +39,7 @@
 #define PAXOS_CLIENTS_OUTSTANDING	2u
 #define PAXOS_WIDE_CLIENTS		PAXOS_CLIENTS_OUTSTANDING
 #define PAXOS_BARRIERS_MAX		4u
-#define PAXOS_FAULTS_MAX		8u
+#define PAXOS_FAULTS_MAX		12u
 #define PAXOS_REPAIRS_MAX		8u
 
 /* A failed core_check() is a violation to report, not a reason to abort. */

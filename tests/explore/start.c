@@ -55,11 +55,13 @@ const char *start_group(struct node *nodes, struct world *world)
 		run_event(&nodes[i], world, EVENT_CRASH, 0);
 	}
 	run_until_idle(nodes, world, EVENT_CAMPAIGN);
+	for (u32 i = 0; i < budget.filled; i++)
+		run_until_idle(nodes, world, EVENT_FILL);
 	run_until_idle(nodes, world, EVENT_HEARTBEAT);
 	budget.lazy = lazy;
 	for (u32 i = 0; i < NODES; i++)
-		if (nodes[i].delivered != FIRST_SLOT - 1)
-			fatal("node %u has not delivered slot 1 before the search begins", i + 1);
+		if (nodes[i].delivered != FIRST_SLOT - 1 + budget.filled)
+			fatal("node %u has not delivered all slots before the search begins", i + 1);
 	world->votes = 0;
 	return violation;
 }

@@ -39,7 +39,7 @@ struct paxos_outstanding *paxos_clientset_take(struct paxos_replica *r, u32 limi
 	set->used[word] |= 1ull << (i % 64);
 	set->end = port_max(set->end, i + 1);
 	paxos_chain_add(chain_of(set, client, sequence), set->next, i);
-	return &paxos_client_elements(r)[i];
+	return &r->pending.clients.element[i];
 }
 
 /* The next element with @id after @previous, which is in use or NULL.  Returns NULL at the end. */
@@ -47,7 +47,7 @@ struct paxos_outstanding *paxos_clientset_find(struct paxos_replica *r,
 					       const struct paxos_proposal_id *id,
 					       const struct paxos_outstanding *previous)
 {
-	struct paxos_outstanding *element = paxos_client_elements(r);
+	struct paxos_outstanding *element = r->pending.clients.element;
 	struct paxos_clientset *set = &r->pending.clients;
 	u32 link = previous ? set->next[previous - element] :
 			      *chain_of(set, id->incarnation, id->sequence);
@@ -63,7 +63,7 @@ void paxos_clientset_release(struct paxos_replica *r, const struct paxos_outstan
 {
 	const struct paxos_proposal_id *id = &o->entry.id;
 	struct paxos_clientset *set = &r->pending.clients;
-	u32 i = o - paxos_client_elements(r);
+	u32 i = o - r->pending.clients.element;
 
 	paxos_chain_remove(chain_of(set, id->incarnation, id->sequence), set->next, i);
 	set->used[i / 64] &= ~(1ull << (i % 64));

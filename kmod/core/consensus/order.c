@@ -15,19 +15,19 @@
 /* A proposal that is early more often is left to its timer, so that it cannot fill the journal. */
 #define PROMPT_RETRIES	3u
 
-/* A link names an outstanding proposal, also after the replica has grown; 0 ends the list. */
+/* A link names an outstanding proposal, also after the log was widened; 0 ends the list. */
 #define FIRST_CLIENT	(1 + PAXOS_WIDE_DEDUP_WINDOW)
 
 static u16 link_to(struct paxos_replica *r, const struct paxos_outstanding *o)
 {
-	return o->entry.id.client ? FIRST_CLIENT + (o - paxos_client_elements(r)) :
+	return o->entry.id.client ? FIRST_CLIENT + (o - r->pending.clients.element) :
 				    1 + o->entry.id.sequence % PAXOS_WIDE_DEDUP_WINDOW;
 }
 
 static struct paxos_outstanding *follow(struct paxos_replica *r, u16 link)
 {
 	if (link >= FIRST_CLIENT)
-		return &paxos_client_elements(r)[link - FIRST_CLIENT];
+		return &r->pending.clients.element[link - FIRST_CLIENT];
 	return link ? paxos_own_at(r, link - 1) : NULL;
 }
 

@@ -22,7 +22,7 @@ const char *inside_busy(const struct node *node)
 		if (paxos_own_at(r, i)->entry.type)
 			return "outstanding proposals";
 	for (i = 0; i < (r->wide ? PAXOS_WIDE_CLIENTS : PAXOS_CLIENTS_OUTSTANDING); i++)
-		if (paxos_client_elements(r)[i].entry.type)
+		if (r->pending.clients.element[i].entry.type)
 			return "clients' proposals";
 	if (r->pending.order.first || r->pending.order.last || r->pending.order.early)
 		return "the list of ordered proposals";
