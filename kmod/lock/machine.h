@@ -73,7 +73,7 @@ struct lock_machine {
 	u64 refused;			/* the caller counts those that it could not submit */
 
 	u64 barrier_began, barrier_slot;	/* last completed barrier; @slot may be behind it */
-	u64 confirmed;			/* the table reflects all slots chosen before this time */
+	u64 confirmed;			/* the table has all that any node had delivered by then */
 
 	u64 changes;			/* grows with each change that users can see */
 	struct paxos_lock_counters counters;

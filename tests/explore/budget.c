@@ -29,7 +29,7 @@ static const struct word {
 	{ "forward", &budget.forward, 0, 1 },
 	{ "ordered", &budget.ordered, 0, 1 },
 	{ "conditional", &budget.conditional, 0, 1 },
-	{ "broadcast", &budget.broadcast, 0, 1 },
+	{ "broadcast", &budget.broadcast, 0, 2 },
 	{ "indirect", &budget.indirect, 0, 1 },
 	{ "relay", &budget.relay, 0, 1 },
 	{ "basic", &budget.basic, 0, 1 },
@@ -63,6 +63,13 @@ void budget_parse(char **texts)
 {
 	for (; *texts; texts++)
 		parse_word(*texts);
+}
+
+/* With broadcast=2, the first leader has the other setting. */
+u8 budget_learn(u32 index)
+{
+	return budget.broadcast == 1 || (budget.broadcast && index) ? PAXOS_LEARN_BROADCAST :
+								      PAXOS_LEARN_LEADER;
 }
 
 /* Can a journal ever be replayed? */

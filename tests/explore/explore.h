@@ -204,6 +204,7 @@ __attribute__((noreturn, format(printf, 1, 2))) void fatal(const char *format, .
 
 /* budget.c */
 void budget_parse(char **words);
+u8 budget_learn(u32 index);
 bool budget_restarts(void);
 u32 budget_new_voters(void);
 

@@ -184,6 +184,8 @@ static void reduce_votes(struct paxos_replica *r)
 		CLEAR(r->votes.highest);
 	if (r->votes.own.durable <= r->commit)
 		CLEAR(r->votes.own.durable);
+	if (r->votes.own.disclosed <= r->commit || !budget.events[EVENT_BARRIER])
+		CLEAR(r->votes.own.disclosed);
 	if (!r->votes.own.readers) {
 		CLEAR(r->votes.own.awaited);
 		CLEAR(r->votes.own.reported);

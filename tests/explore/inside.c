@@ -23,6 +23,7 @@ void inside_connect(struct paxos_replica *r)
 		r->peer[i].leader_ballot = paxos_ballot(1, r->settings.node);
 		r->peer[i].log_format = PAXOS_LOG_FORMAT;
 		r->peer[i].summary.version = PAXOS_VERSION_CODE;
+		r->peer[i].summary.learn = budget_learn(i);
 		/* The leader does not rely on its direct vote to a follower with a slow disk. */
 		r->peer[i].summary.write_us = budget.indirect ? ~0u : 0;
 	}

@@ -267,7 +267,7 @@ static void restart(void)
 		.disk = { node->index + 1 },
 		.members = NODES,
 		.mode = budget.basic ? PAXOS_MODE_BASIC : PAXOS_MODE_MULTI,
-		.learn = budget.broadcast ? PAXOS_LEARN_BROADCAST : PAXOS_LEARN_LEADER,
+		.learn = budget_learn(node->index),
 		.incarnation = ++node->incarnation,
 		.nonce = SESSION,
 		.heartbeat_ms = 100,

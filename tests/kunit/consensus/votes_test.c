@@ -329,37 +329,57 @@ static void five_voters_need_a_third_confirmation(struct kunit *test)
 	expect_answer(lab, 9, 1);
 }
 
-/* The leader needs no further message from any node. */
-static void an_undecided_slot_costs_a_reader_no_round_trip(struct kunit *test)
+/* C could now deliver its value, and the slots before it, without a further message from A. */
+static void disclose(struct lab *lab)
+{
+	lab_propose(lab, C, "c", 1);
+	give(lab, C, A, PAXOS_FORWARD);
+	lab_write(lab, A);
+}
+
+static void a_reader_does_not_wait_for_the_writes_of_others(struct kunit *test)
 {
 	struct lab *lab = group(test, 3);
 
 	lab_propose(lab, A, "a", 1);
+	lab_propose(lab, C, "c", 1);
+	give(lab, C, A, PAXOS_FORWARD);
+	request_barrier(lab);
+	give(lab, A, B, PAXOS_BARRIER_ANSWER);
+	expect_answer(lab, 9, 1);
+}
+
+/* The leader needs no further message from any node. */
+static void a_disclosed_slot_costs_a_reader_no_round_trip(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	disclose(lab);
 	request_barrier(lab);
 	give(lab, A, B, PAXOS_BARRIER_ANSWER);
 	give(lab, A, B, PAXOS_ACCEPT);
 	lab_write(lab, B);
 	KUNIT_EXPECT_EQ(test, lab->node[B].answers, 0);
-	lab_write(lab, A);
 	give(lab, A, B, PAXOS_ACCEPTED);
 	expect_answer(lab, 9, 2);
 }
 
-/* Slots 2 to 4 are lost with the leader, and its successor fills only slot 2. */
+/* Slots 2 to 4 are lost with the leader, and its successor does not fill them all. */
 static void an_early_answer_does_not_outlast_its_slot(struct kunit *test)
 {
 	struct lab *lab = group(test, 3);
 
 	lab_propose(lab, A, "a", 1);
 	lab_propose(lab, A, "b", 2);
-	lab_propose(lab, A, "c", 3);
+	disclose(lab);
 	request_barrier(lab);
 	give(lab, A, B, PAXOS_BARRIER_ANSWER);
 	drop_all(lab);
 	lab_power_cut(lab, A);
 	lab_elect(lab, C);
 	lab_settle(lab);
-	expect_answer(lab, 9, 2);
+	KUNIT_ASSERT_NOT_NULL(test, lab_answer(lab, B, 9));
+	KUNIT_EXPECT_LE(test, lab_answer(lab, B, 9)->slot, lab->node[B].replica->delivered);
 }
 
 /* The voters of the slot after a full window depend on an undecided slot (rule 13). */
@@ -368,11 +388,11 @@ static void a_full_window_delays_the_answer(struct kunit *test)
 	struct lab *lab = group(test, 3);
 	u32 i;
 
-	for (i = 1; i <= PAXOS_WINDOW; i++) {
+	for (i = 1; i < PAXOS_WINDOW; i++) {
 		lab_propose(lab, A, "a", i);
 		drop_all(lab);
 	}
-	lab_write(lab, A);
+	disclose(lab);
 	KUNIT_ASSERT_EQ(test, lab->node[A].replica->proposer.next_slot, PAXOS_WINDOW + 2ull);
 	request_barrier(lab);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_BARRIER_ANSWER), 0);
@@ -434,8 +454,50 @@ static void a_barrier_covers_slots_chosen_without_the_leader(struct kunit *test)
 	}
 	KUNIT_ASSERT_EQ(test, lab_answer(lab, B, 1)->slot, 2ull);
 	begin_barrier(lab, A, 9);
+	for (i = B; i <= D; i++) {
+		give(lab, A, i, PAXOS_HEARTBEAT);
+		give(lab, i, A, PAXOS_HEARTBEAT_ACK);
+	}
+	KUNIT_EXPECT_NULL(test, lab_answer(lab, A, 9));
 	lab_live(lab, 100);
 	KUNIT_EXPECT_GE(test, lab_answer(lab, A, 9)->slot, 2ull);
+}
+
+/* A has removed itself, and finds no successor.  A late vote makes B count its own. */
+static void a_barrier_covers_the_slots_of_a_sole_voter(struct kunit *test)
+{
+	struct lab *lab = group(test, 2);
+	struct paxos_message late = {
+		.type = PAXOS_ACCEPTED,
+		.ballot = lab->node[A].replica->ballot,
+		.flags = PAXOS_FLAG_DIRECT,
+	};
+	struct paxos_message request = { .type = PAXOS_BARRIER, .number = 1 };
+	struct paxos_item range = { .ballot = 1 };
+	const struct letter *answer;
+
+	lab_elect(lab, B);
+	lab_elect(lab, A);
+	lab_settle(lab);
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, A, A, true, 2);
+	lab_tick(lab, A, 1);
+	peer_of(lab, A, B)->summary.quorum = false;
+	while (lab_deliver(lab, A, B, PAXOS_ACCEPT) || lab_deliver(lab, B, A, PAXOS_ACCEPTED)) {
+		lab_write(lab, A);
+		lab_write(lab, B);
+	}
+	KUNIT_ASSERT_TRUE(test, paxos_leads(lab->node[A].replica));
+	KUNIT_ASSERT_LT(test, PAXOS_WINDOW, lab->node[A].replica->commit);
+	range.slot = lab->node[A].replica->proposer.next_slot;
+	lab_say(lab, A, B, &late, &range, 1);
+	forward(lab);
+	lab_write(lab, B);
+	KUNIT_EXPECT_STREQ(test, log_text(lab, B, range.slot), "v");
+	drop_all(lab);
+	request.ballot = lab->node[A].replica->ballot;
+	lab_say(lab, B, A, &request, NULL, 0);
+	answer = lab_take(lab, A, B, PAXOS_BARRIER_ANSWER);
+	KUNIT_EXPECT_EQ(test, answer ? answer->message.slot : range.slot, range.slot);
 }
 
 /* The answer to B's first barrier is delayed until its second one has an early answer. */
@@ -449,7 +511,7 @@ static void an_older_answer_does_not_lower_an_early_one(struct kunit *test)
 	late = lab_take(lab, A, B, PAXOS_BARRIER_ANSWER)->message;
 	lab_propose(lab, A, "acknowledged", 1);
 	lab_settle(lab);
-	lab_propose(lab, A, "open", 2);
+	disclose(lab);
 	begin_barrier(lab, B, 9);
 	give(lab, B, A, PAXOS_BARRIER);
 	give(lab, A, B, PAXOS_BARRIER_ANSWER);
@@ -486,12 +548,14 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_higher_promise_confirms_nothing),
 	KUNIT_CASE(a_node_that_may_not_vote_confirms_nothing),
 	KUNIT_CASE(five_voters_need_a_third_confirmation),
-	KUNIT_CASE(an_undecided_slot_costs_a_reader_no_round_trip),
+	KUNIT_CASE(a_reader_does_not_wait_for_the_writes_of_others),
+	KUNIT_CASE(a_disclosed_slot_costs_a_reader_no_round_trip),
 	KUNIT_CASE(an_early_answer_does_not_outlast_its_slot),
 	KUNIT_CASE(a_full_window_delays_the_answer),
 	KUNIT_CASE(the_own_vote_counts_only_for_its_ballot),
 	KUNIT_CASE(a_vote_waits_for_all_of_its_slots),
 	KUNIT_CASE(a_barrier_covers_slots_chosen_without_the_leader),
+	KUNIT_CASE(a_barrier_covers_the_slots_of_a_sole_voter),
 	KUNIT_CASE(an_older_answer_does_not_lower_an_early_one),
 	KUNIT_CASE(the_first_member_gets_the_leaders_vote_too),
 	{}

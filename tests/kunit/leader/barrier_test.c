@@ -115,11 +115,12 @@ static void a_deposed_leader_answers_nothing(struct kunit *test)
 }
 
 /* All that was proposed when the call came must be chosen first. */
-static void it_waits_for_what_is_open(struct kunit *test)
+static void it_waits_for_the_slots_that_a_follower_can_count(struct kunit *test)
 {
 	u64 ballot, round;
 	struct lab *lab = leader(test, &ballot);
 
+	lab->node[A].replica->peer[B].summary.learn = PAXOS_LEARN_BROADCAST;
 	lab_propose(lab, A, "x", 1);
 	ask_barrier(lab, A, 7);
 	lab_propose(lab, A, "y", 2);
@@ -149,7 +150,7 @@ static void it_waits_for_what_promises_report(struct kunit *test)
 	say_accepted(lab, B, A, ballot, 1, 49);
 	expect_none(lab, A);
 	say_accepted(lab, B, A, ballot, 50, 2);
-	expect_slot(lab, A, 7, 51);
+	expect_slot(lab, A, 7, 50);
 }
 
 /* Nor is what a late promise tells of forgotten. */
@@ -240,8 +241,8 @@ static void propose_config(struct lab *lab, const struct paxos_config *config)
 
 /*
  * Row 37, whole: A's CONFIG that leaves D and E alone as voters is chosen in slot 2,
- * with a window of values, and A does not know; D and E, told by others, choose
- * beyond.  A, B and C agree that A leads.
+ * with a window of values, and A does not know; D and E, told by C, which counts the
+ * votes, choose beyond.  A, B and C agree that A leads.
  */
 static void row_37_the_old_voters_confirm_nothing(struct kunit *test)
 {
@@ -252,6 +253,7 @@ static void row_37_the_old_voters_confirm_nothing(struct kunit *test)
 	u64 ballot = lab_elect(lab, A), round;
 	u32 i;
 
+	r->peer[C].summary.learn = PAXOS_LEARN_BROADCAST;
 	/* Its promises are of A, B and C. */
 	r->phase1.promises = paxos_bit(A) | paxos_bit(B) | paxos_bit(C);
 	lab_write(lab, A);
@@ -690,7 +692,7 @@ static void a_confirmed_barrier_outlives_its_round(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_heartbeat_begun_after_the_call_confirms),
 	KUNIT_CASE(a_deposed_leader_answers_nothing),
-	KUNIT_CASE(it_waits_for_what_is_open),
+	KUNIT_CASE(it_waits_for_the_slots_that_a_follower_can_count),
 	KUNIT_CASE(it_waits_for_what_promises_report),
 	KUNIT_CASE(a_late_promise_counts),
 	KUNIT_CASE(the_voters_of_the_next_slot_confirm),

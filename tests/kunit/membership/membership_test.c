@@ -571,6 +571,8 @@ static void row_37_no_barrier_of_the_old_members(struct kunit *test)
 	u64 s = a->commit + 1, last = s + PAXOS_WINDOW - 1;
 	u32 i;
 
+	/* Otherwise only A could know that its slots are chosen. */
+	lab->node[C].replica->settings.learn = PAXOS_LEARN_BROADCAST;
 	for (i = 0; i < 3; i++)
 		lab_join(lab);
 	lab_live(lab, 1000);

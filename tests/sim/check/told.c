@@ -31,7 +31,8 @@ u64 model_call(struct node *node, u8 kind, u64 value)
 	}
 	model->call[model->calls++] = (struct call) {
 		.kind = kind, .node = node->index, .life = node->life, .value = value,
-		.slot = kind == CALL_BARRIER || kind == CALL_VALUE ? model->answered : 0,
+		.slot = kind == CALL_BARRIER ? model->delivered :
+			kind == CALL_VALUE ? model->answered : 0,
 		.delivered = node->delivered,
 	};
 	if (value) {
@@ -284,6 +285,8 @@ static void deliver_next(struct node *node, const struct paxos_chosen *chosen)
 		sim_fail(node->sim, "order: n%u delivers slot %llu after %llu", node->id,
 			 (ull)chosen->slot, (ull)node->delivered);
 	node->delivered = chosen->slot;
+	if (!node->forked)
+		node->sim->model.delivered = port_max(node->sim->model.delivered, chosen->slot);
 	if (chosen->slot >= node->ballots) {
 		node->ballots = 2 * chosen->slot;
 		node->ballot = realloc(node->ballot, node->ballots * sizeof(u64));
@@ -616,11 +619,11 @@ static void answer_value(struct node *node, u64 number, const struct paxos_answe
 	}
 }
 
-/* A barrier: all that was answered before the call is at or below the slot. */
+/* A barrier: all that any node had delivered before the call is at or below the slot. */
 static void barrier_done(struct node *node, const struct call *call, u64 slot)
 {
 	if (slot < call->slot)
-		sim_fail(node->sim, "barrier: n%u answers slot %llu; slot %llu was answered before the call",
+		sim_fail(node->sim, "barrier: n%u answers slot %llu; slot %llu was delivered before the call",
 			 node->id, (ull)slot, (ull)call->slot);
 	if (slot > node->sim->model.prefix)
 		sim_fail(node->sim, "barrier: n%u answers slot %llu, and not all through it are chosen",
