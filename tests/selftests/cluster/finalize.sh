@@ -114,6 +114,17 @@ reported_slot_wins() {
 	is $(($(field 3 first) - 1)) echo "$slot" && px 1 propose kv won --after "$slot" && is_finalized
 }
 
+# Host 1 still has the last value, so its learner applies a slot that no condition can name.
+guide_loop_wins() { # attempts, the known slot or 0
+	local trimmed
+	trimmed=$(($(field 3 first) - 1)) && px 1 upgrade finalize kv && kernel_listens &&
+		insmod /paxos_rivals.ko || return
+	at 1 sh -c "echo $2 >/sys/module/paxos_rivals/parameters/append"
+	rmmod paxos_rivals && kernel_said attempt &&
+		kernel_said "attempt $1 after slot $trimmed: error 0" &&
+		is $'last\nfrom the kernel' px 1 learn kv --tail 2 --raw
+}
+
 # finalizes_mixed LEADER HOST: host 2 runs the previous release, which has the newest format too.
 finalizes_mixed() {
 	older_group && values 1 20 && px 1 -b propose kv last >/tmp/last && upgrade_all 2 &&
@@ -146,6 +157,12 @@ ok "a condition on that value's slot wins" true_slot_wins
 begin "finalizing a log that the leader has trimmed"
 ok "the leader has trimmed past the last value" ends_with_a_noop 3
 ok "a condition on the slot that a loser is told wins" reported_slot_wins
+begin "the kernel guide's conditional loop on such a log"
+ok "the leader has trimmed past the last value" ends_with_a_noop 3
+ok "the loop wins at once with the slot of paxos_last_value()" guide_loop_wins 1 0
+begin "that loop with a slot from before the upgrade"
+ok "the leader has trimmed past the last value" ends_with_a_noop 3
+ok "the loop loses once, and wins with the reported slot" guide_loop_wins 2 "$(</tmp/last)"
 begin "finalizing beside the previous release"
 ok "a new host finalizes while the previous release leads" finalizes_mixed 2 1
 begin "finalizing with the previous release"
