@@ -44,6 +44,40 @@ streams_share_window() {
 	netem 3 off && is "" cat /tmp/errors
 }
 
+# Print the microseconds of each call in which an engine cancels requests during the command.
+time_cancellations() { # command...
+	local traces=/sys/kernel/tracing status=0
+	[ -d $traces/events ] || mount -t tracefs none $traces || return
+	echo paxos_dispatch_due >$traces/set_ftrace_filter &&
+		echo function_graph >$traces/current_tracer && "$@" >&2 || status=1
+	sed -n 's/.* \([0-9]*\)\.[0-9]* us .*/\1/p' $traces/trace
+	echo nop >$traces/current_tracer && echo >$traces/set_ftrace_filter && return $status
+}
+
+# Node 2 is cut off with two full windows, which were submitted in a burst and so expire together.
+streams_time_out() {
+	local i pids=() pending
+	seq 100000 >/tmp/lines
+	for i in 1 2; do
+		px 2 -t 2 propose kv --lines --client "2$i" </tmp/lines >/dev/null &
+		pids+=($!)
+	done
+	sleep 0.45 && cut_off 2 && sleep 0.5 && pending=$(field 2 pending)
+	for i in "${pids[@]}"; do wait "$i"; [ $? = 3 ] || return; done
+	echo "$pending were pending" && ((pending > 4000))
+}
+
+# The longest call takes 4 ms.
+timeouts_are_spread() {
+	anew 3 && lead 1 && netem 3 delay 40ms && sleep 3 && wide_stream 1 4000 &&
+		time_cancellations streams_time_out >/tmp/calls && netem 3 off || return
+	awk '{ sum += $1; most = $1 > most ? $1 : most }
+		END {
+			print NR, "calls took", sum, "us, and the longest", most
+			exit !NR || most > 10000
+		}' /tmp/calls
+}
+
 # The followers' votes are lost, so all nodes stop with undecided slots.
 restarts_in_flight() {
 	local i pending=0
@@ -86,6 +120,8 @@ if thorough; then
 	ok "the group restarts with full journals, and continues after a trim" survives_full_journals
 	begin "many streams in a wide window"
 	ok "48 streams do not overflow the queue" streams_share_window
+	begin "a wide window that times out"
+	ok "thousands of timeouts do not hold the engine for 10 ms" timeouts_are_spread
 fi
 
 # proposals VALUE ATTRIBUTES FIRST LAST: print a request for programs/ask.c, with a proposal for
