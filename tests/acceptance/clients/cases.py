@@ -11,9 +11,10 @@ import sys
 import time
 from functools import partial
 
-from common import LabError, run_steps, tool
+from common import LabError, run_steps, tool, until
 
 INFLIGHT_MAX = 256
+TRIMMED = 200
 
 
 class Refused(Exception):
@@ -51,10 +52,34 @@ def barrier(client):
     expect((answer["error"], answer["slot"], answer["last-value"]), (0, slot, slot))
 
 
-def expect_head(last_value, log_id):
-    """The first message of a dump must describe the log."""
+def describes_log(head):
+    """head(GROUP) returns the last value, log id and snapshot of a dump's first message."""
     entry = json.loads(tool("paxosctl", "-j", "learn", "kv", "--tail", "1"))
-    expect((last_value, log_id.replace("-", "")), (entry["slot"], entry["log_id"].replace("-", "")))
+    last_value, log_id, snapshot = head("kv")
+    expect((last_value, log_id.replace("-", ""), snapshot),
+           (entry["slot"], entry["log_id"].replace("-", ""), None))
+
+
+def add_late_node():
+    """Add a learner that lacks the slots through TRIMMED, which both voters have trimmed."""
+    cluster = json.loads(tool("paxosctl", "-j", "status", "kv"))["cluster"]
+    tool("paxosctl", "-B", "-", input=f"""
+        wait peer chosen {TRIMMED}
+        trim kv {TRIMMED}
+        trim peer {TRIMMED}
+        format /dev/ram2 --cluster {cluster} --node 3 --join --force
+        group add late --device /dev/ram2 --listen 127.0.0.1:7403
+        peer add late 1 127.0.0.1:7401
+        peer add late 2 127.0.0.1:7402
+        member add kv 3 127.0.0.1:7403
+    """)
+
+
+def names_snapshot(*heads):
+    add_late_node()
+    until("the learner needs a snapshot",
+          lambda: '"snapshot-needed"' in tool("paxosctl", "-j", "status", "late"))
+    expect([head("late")[2] for head in heads], [TRIMMED] * len(heads))
 
 
 def refusal(client):

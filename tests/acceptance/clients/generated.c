@@ -2,9 +2,9 @@
 /*
  * Uses the client that ynl generates from the specification.
  *
- *	generated GROUP VALUE...	propose the values in one request, and then send a barrier
- *
- * Prints the slot of each result, the barrier's last value, and a dump's last value and log id.
+ *	generated GROUP VALUE...	propose the values in one request, and then send a barrier;
+ *					print the slot of each result, and the barrier's last value
+ *	generated GROUP			print the last value, log id and snapshot of a dump
  */
 #include <err.h>
 #include <stdio.h>
@@ -34,9 +34,12 @@ static void print_head(struct ynl_sock *socket, const char *group)
 	list = paxos_learn_dump(socket, learn);
 	if (!list)
 		errx(1, "%s", socket->err.msg);
-	printf("%llu ", list->obj.last_value);
+	printf("%llu,", list->obj.last_value);
 	for (unsigned int i = 0; i < list->obj._present.log_id_len; i++)
 		printf("%02x", ((unsigned char *)list->obj.log_id)[i]);
+	putchar(',');
+	if (list->obj._present.snapshot)
+		printf("%llu", list->obj.snapshot);
 	putchar('\n');
 }
 
@@ -51,6 +54,10 @@ int main(int argc, char **argv)
 
 	if (!socket)
 		errx(1, "cannot open the family");
+	if (argc == 2) {
+		print_head(socket, argv[1]);
+		return 0;
+	}
 	for (int i = 2; i < argc; i++) {
 		proposals[i - 2].value = argv[i];
 		proposals[i - 2]._present.value_len = strlen(argv[i]);
@@ -67,6 +74,5 @@ int main(int argc, char **argv)
 		errx(1, "%s", socket->err.msg);
 	print_slots(confirmed->result, confirmed->n_result);
 	printf("%llu\n", confirmed->result->last_value);
-	print_head(socket, argv[1]);
 	return 0;
 }

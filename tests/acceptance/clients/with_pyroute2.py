@@ -18,7 +18,8 @@ COMMANDS = {"group-del": 2, "propose": 7, "learn": 9, "barrier": 12}
 
 class Message(genlmsg):
     nla_map = ((1, "group", "asciiz"), (11, "proposal", "Proposal"), (12, "result", "Result"),
-               (25, "timeout-ms", "uint32"), (53, "last-value", "uint64"), (54, "log-id", "cdata"))
+               (25, "timeout-ms", "uint32"), (53, "last-value", "uint64"), (54, "log-id", "cdata"),
+               (55, "snapshot", "uint64"))
 
     class Proposal(nla):
         nla_flags = NLA_F_NESTED
@@ -57,10 +58,14 @@ def main():
             raise cases.Refused(error.code) from error
         return decode(reply) if isinstance(reply, Message) else None
 
-    def head():
+    def head(group):
         message = Message()
-        message.update(cmd=COMMANDS["learn"], version=1, attrs=[("group", "kv")])
+        message.update(cmd=COMMANDS["learn"], version=1, attrs=[("group", group)])
         first, *_ = socket.nlm_request(message, socket.prid, NLM_F_REQUEST | NLM_F_DUMP)
-        cases.expect_head(first.get_attr("last-value"), first.get_attr("log-id").hex())
+        log_id = first.get_attr("log-id") or b""
+        return first.get_attr("last-value"), log_id.hex(), first.get_attr("snapshot")
 
-    cases.run(client, [("a dump begins with the last value and the log id", head)])
+    cases.run(client, [
+        ("a dump begins with the last value and the log id", lambda: cases.describes_log(head)),
+        ("it names the snapshot that a node needs", lambda: cases.names_snapshot(head)),
+    ])

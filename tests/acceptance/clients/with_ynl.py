@@ -29,12 +29,17 @@ def documented_pipeline():
     cases.expect_chosen(sorted(answers, key=lambda answer: answer["cookie"]), ["one", "two"])
 
 
+def generated_head(group):
+    last_value, log_id, snapshot = tool("generated", group).split(",")
+    return int(last_value), log_id, int(snapshot) if snapshot else None
+
+
 def generated_client():
-    *slots, barrier, last, head = tool("generated", "kv", "red", "green", "blue").splitlines()
+    *slots, barrier, last = tool("generated", "kv", "red", "green", "blue").splitlines()
     slots = [int(slot) for slot in slots]
     cases.expect_chosen([{"error": 0, "slot": slot} for slot in slots], ["red", "green", "blue"])
     cases.expect((int(barrier), int(last)), (max(slots), max(slots)))
-    cases.expect_head(int(head.split()[0]), head.split()[1])
+    cases.describes_log(generated_head)
 
 
 def main():
@@ -47,13 +52,15 @@ def main():
         except NlError as error:
             raise cases.Refused(error.error) from error
 
-    def head():
-        first = family.dump("learn", {"group": "kv", "count": 1})[0]
-        cases.expect_head(first["last-value"], first["log-id"])
+    def head(group):
+        first = family.dump("learn", {"group": group, "count": 1})[0]
+        return first["last-value"], first.get("log-id"), first.get("snapshot")
 
     cases.run(client, [
-        ("a dump begins with the last value and the log id", head),
+        ("a dump begins with the last value and the log id", lambda: cases.describes_log(head)),
         ("the guide's proposal works", documented_proposal),
         ("the guide's pipelined requests work", documented_pipeline),
         ("the generated C client compiles, and gets a batch and a barrier", generated_client),
+        ("both read the snapshot that a node needs",
+         lambda: cases.names_snapshot(head, generated_head)),
     ])
