@@ -311,6 +311,20 @@ full_socket() {
 	EOF
 }
 
+# raw-log.md promises this number to clients that cannot send RESULTS.
+default_socket() {
+	local count=128
+	ask <<-EOF
+	socket 1
+	$(repeat $count 'send propose group=a proposal{ value=x cookie=%d }\n')
+	socket 0
+	until status group=a => ... pending=0 ...
+	barrier group=a
+	socket 1
+	$(repeat $count "message => group=a result{ cookie=%d $chosen_result }\nmessage => ok\n")
+	EOF
+}
+
 # Node 3 is stopped during its removal.  If it learned of that, it might send nothing to refuse.
 third_node() {
 	ask <<-EOF || return
@@ -429,6 +443,7 @@ ok "replies: the refusal of an old snapshot names the trim point" old_snapshot
 ok "replies: a deletion without NLM_F_ACK has only its reply" silent_deletion
 ok "replies: a failed condition, a retry with another value, and the stream checksum" verdicts
 ok "replies: a full socket loses no acknowledgment, and none overtakes its results" full_socket
+ok "replies: a default socket holds the replies to 128 acknowledged requests" default_socket
 ok "replies: events and stray datagrams of a node that joins and is removed" third_node
 ok "replies: a deletion is acknowledged after its reply, also on a full socket" deletions
 ok "replies: an acknowledged batch waits for its last result, unless its socket closes" late_results
