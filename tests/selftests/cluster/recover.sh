@@ -88,12 +88,27 @@ moved_disk() {
 			"$(conf 3)" >"$(conf 4)" && recover 4 --force && holds_values 4
 }
 
+# Host 3 misses the old log's last value, and the recovered log gets another one in that slot.
+# The logs share the slots that its disk records as chosen, which a later write does.
+old_position_is_refused() {
+	local id kept lost slot
+	new_group && kept=$(px 3 -b propose kv kept) && px 3 propose kv later &&
+		id=$(field 3 log_id) && stop_node 3 &&
+		values 1 5 && lost=$(px 1 -b propose kv lost) && stop_cluster 2 &&
+		recover 3 --force && slot=$(px 3 -b propose kv new) && values 3 $((lost - slot)) &&
+		refuses 7 "in slot $lost" px 3 propose kv outdated --after "$kept" --log "$id" &&
+		refuses 5 "only through slot" px 3 propose kv stale --after "$lost" --log "$id" &&
+		px 3 propose kv unguarded --after "$lost"
+}
+
 begin "recover beside the old group"
 ok "a disk or a backup with an older key begins no second log" older_key
 ok "a refusal leaves the node running on its old log" refusals_change_nothing
 ok "a second survivor is refused, and its node stays stopped" second_recovery
 ok "the recovered node reports the old group, and keeps serving" old_group_returns
 ok "a disk is recovered on another host, with a third host's file" moved_disk
+begin "a condition from before a recovery"
+ok "propose --log accepts a slot that both logs share, and no later one" old_position_is_refused
 begin "recover without a key"
 ok "a backup is refused while a member sends" no_key
 ok "only a part of a large device is formatted" large_device
