@@ -458,7 +458,7 @@ static void a_barrier_covers_slots_chosen_without_the_leader(struct kunit *test)
 		give(lab, A, i, PAXOS_HEARTBEAT);
 		give(lab, i, A, PAXOS_HEARTBEAT_ACK);
 	}
-	KUNIT_EXPECT_NULL(test, lab_answer(lab, A, 9));
+	KUNIT_EXPECT_EQ(test, lab->node[A].answers, 0);
 	lab_live(lab, 100);
 	KUNIT_EXPECT_GE(test, lab_answer(lab, A, 9)->slot, 2ull);
 }
