@@ -121,9 +121,10 @@ trims_common_slots() {
 
 is_refused_if_kept() { forks && trims_common_slots && follows_advice forgets && all_have 9; }
 
-# No node can notice this, and the log has no other value in the place of the last one.
+# No node can notice this.  The no-op of the next election does not reach the last value's slot.
 shorter_log_is_refused() {
-	sleep 1 && take_images 2 3 && app add 2 16 && app save 2 && sleep 1 && each stop 1 2 3 &&
+	sleep 1 && take_images 2 3 && app add 2 16 && app add 2 17 && app add 2 18 && app add 2 19 &&
+		app save 2 && sleep 1 && each stop 1 2 3 &&
 		stop_hosts 1 2 3 && restore_images 2 3 && start_hosts 2 3 && app start 2 &&
 		comes_true 20 app refuses 2
 }
