@@ -463,6 +463,26 @@ static void a_barrier_covers_slots_chosen_without_the_leader(struct kunit *test)
 	KUNIT_EXPECT_GE(test, lab_answer(lab, A, 9)->slot, 2ull);
 }
 
+/* B gets the leader's setting while that writes its vote, as in a rolling change of learn. */
+static void a_barrier_covers_the_leaders_broadcast(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+
+	lab->node[A].replica->settings.learn = PAXOS_LEARN_BROADCAST;
+	lab_propose(lab, A, "a", 1);
+	give(lab, A, B, PAXOS_ACCEPT);
+	lab_write(lab, B);
+	drop_all(lab);
+	lab->node[B].replica->settings.learn = PAXOS_LEARN_BROADCAST;
+	lab_write(lab, A);
+	give(lab, A, B, PAXOS_ACCEPTED);
+	KUNIT_EXPECT_STREQ(test, log_text(lab, B, 2), "a");
+	begin_barrier(lab, A, 9);
+	give(lab, A, C, PAXOS_HEARTBEAT);
+	give(lab, C, A, PAXOS_HEARTBEAT_ACK);
+	KUNIT_EXPECT_EQ(test, lab->node[A].answers, 0);
+}
+
 /* A has removed itself, and finds no successor.  A late vote makes B count its own. */
 static void a_barrier_covers_the_slots_of_a_sole_voter(struct kunit *test)
 {
@@ -555,6 +575,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_own_vote_counts_only_for_its_ballot),
 	KUNIT_CASE(a_vote_waits_for_all_of_its_slots),
 	KUNIT_CASE(a_barrier_covers_slots_chosen_without_the_leader),
+	KUNIT_CASE(a_barrier_covers_the_leaders_broadcast),
 	KUNIT_CASE(a_barrier_covers_the_slots_of_a_sole_voter),
 	KUNIT_CASE(an_older_answer_does_not_lower_an_early_one),
 	KUNIT_CASE(the_first_member_gets_the_leaders_vote_too),
