@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Download Debian 13's etcd into the cache, and print its path.  etcdctl is next to it.
+# Download Debian unstable's etcd into the cache, and print its path.  etcdctl is next to it.
 set -euo pipefail
 
 . "$(dirname "$0")/unpack.sh"
@@ -11,5 +11,5 @@ make_etcd() { # final
 	mv "$work"/root/usr/bin/{etcd,etcdctl} "$work/out"
 }
 
-directory=$(cached etcd-and-etcdctl-trixie make_etcd)
+directory=$(cached etcd-and-etcdctl-sid make_etcd)
 echo "$directory/etcd"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Download Debian 13's NATS server into the cache, and print its path.
+# Download Debian unstable's NATS server into the cache, and print its path.
 set -euo pipefail
 
 . "$(dirname "$0")/unpack.sh"
@@ -11,5 +11,5 @@ make_nats() { # final
 	mv "$work/root/usr/sbin/nats-server" "$work/out"
 }
 
-directory=$(cached nats-server-trixie make_nats)
+directory=$(cached nats-server-sid make_nats)
 echo "$directory/nats-server"

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Programs from Debian 13's packages.  The packages are unpacked, not installed: installing them
-# would start a service.
+# Programs from Debian unstable's packages.  The packages are unpacked, not installed: installing
+# them would start a service.
 
 . "$(dirname "${BASH_SOURCE[0]}")/../../lab/cache.sh"
 
@@ -12,15 +12,15 @@ unpack() {
 		-o Acquire::Check-Valid-Until=false -o Acquire::Check-Date=false
 		-o Dir::State="$work" -o Dir::State::status=/dev/null -o Dir::Cache="$work"
 		-o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=-)
-	say "fetching Debian 13's $*"
+	say "fetching Debian unstable's $*"
 	# shellcheck disable=SC2016 # apt expands it
 	mirror=$(apt-get indextargets --format '$(REPO_URI)' "Origin: Debian" "Label: Debian" \
 		"Identifier: Packages" | sed -n 1p)
 	[ -n "$mirror" ] || die "apt lists no Debian mirror; run apt-get update"
-	echo "deb $mirror trixie main" >"$work/sources.list"
+	echo "deb $mirror sid main" >"$work/sources.list"
 	mkdir -p "$work"/{lists,archives}/partial "$work/out"
 	(cd "$work" && apt-get "${options[@]}" update && apt-get "${options[@]}" download "$@") >&2 ||
-		die "cannot download $* of Debian 13 from $mirror"
+		die "cannot download $* of Debian unstable from $mirror"
 	for package; do
 		dpkg -x "$work/$package"_*.deb "$work/root"
 	done
