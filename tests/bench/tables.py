@@ -134,7 +134,10 @@ def stream_memory(results: Results) -> str:
 
 def stream_cost(results: Results) -> str:
     lines = [*((f"paxos.ko, {PRODUCERS[producer]}", "paxos", producer) for producer in ("ordered", "client")),
-             *((f"NATS, {window:,} lines in flight", "nats", f"window {window}") for window in NATS_WINDOWS)]
+             *((f"NATS, {window:,} lines in flight", "nats", f"window {window}")
+               for window in NATS_WINDOWS),
+             *((f"NATS's client alone, {window:,} lines in flight", "nats",
+                f"window {window}, client") for window in NATS_WINDOWS)]
     return table(["Thousand instructions per line", "Encrypted", "Unencrypted"],
                  ([name, *(cell(View(results, "stream-cost", system), f"{setting}, {case}", "each_us")
                            for setting in ("encrypted", "plain"))]

@@ -39,7 +39,7 @@ declare -A packages=(
 	[kunit]="build-essential linux-source xz-utils flex bison bc git python3 rsync"
 
 	# make bench: what it is compared with
-	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev libnats-dev openssl e2fsprogs xfsprogs"
+	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev openssl e2fsprogs xfsprogs"
 
 	# the part redis/clients, which installs these itself
 	[apps]="python3-celery python3-rq ruby-sidekiq"

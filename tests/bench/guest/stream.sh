@@ -155,19 +155,35 @@ paxos_stream_costs() { # encrypted|plain
 	end
 }
 
-publish() { # window, count
-	make_input "$2"
-	thousand_instructions at "$leader" /bench/publisher "$1" "/tmp/lines$2"
+publish() { # window, node, count
+	at "$2" /bench/publisher "$1" "/tmp/lines$3" >/tmp/publisher.cpu
+}
+
+begin_nats_stream() { # encrypted|plain
+	start_nats "$1"
+	make_input 2000
+	publish 256 "$leader" 2000
+}
+
+publish_everywhere() { # window, count
+	publish "$1" "$leader" "$2"
+	at "$leader" /bench/publisher settle >/dev/null
+}
+
+nats_line_cost() { # case, window
+	line_cost "$1" $stream_lines thousand_instructions publish_everywhere "$2"
+	record "$1, client" </tmp/publisher.cpu
 }
 
 nats_stream_costs() { # encrypted|plain
 	local window
-	start_nats "$1"
-	publish 256 2000 >/dev/null
+	begin_nats_stream "$1"
+	make_input 1
+	make_input $stream_lines
 	for window in 256 1024; do
-		repeat line_cost "$1, window $window" $stream_lines publish $window
+		repeat nats_line_cost "$1, window $window" $window
 	done
-	stop_nats
+	end
 }
 
 scenario_stream_cost() {
@@ -175,38 +191,34 @@ scenario_stream_cost() {
 	"${system}_stream_costs" plain
 }
 
+# The time ends with the last acknowledgment.  NATS has only one kind of producer.
+timed_stream() { # case, producer, node
+	make_input "$stream_lines"
+	if [ "$system" = nats ]; then
+		lines_per_second publish 4096 "$3" "$stream_lines"
+	else
+		checked lines_per_second "$2" "$3" "$stream_lines"
+	fi >/tmp/sample
+	record "$1" </tmp/sample
+}
+
 # Each run has a new group, so it includes the widening of the log and of the congestion windows.
 far_streams() { # case, RTT in us
 	local stream_lines=20000
-	begin_stream $((2 * stream_lines)) 0
+	if [ "$system" = nats ]; then
+		begin_nats_stream encrypted
+	else
+		begin_stream $((2 * stream_lines)) 0
+	fi
 	links "$2"
-	checked lines_per_second ordered "$leader" $stream_lines >/tmp/sample
-	record "$1, leader" </tmp/sample
-	checked lines_per_second client "$follower" $stream_lines >/tmp/sample
-	record "$1, follower" </tmp/sample
+	timed_stream "$1, leader" ordered "$leader"
+	timed_stream "$1, follower" client "$follower"
 	end
 }
 
-far_publisher() { # leader|follower
-	local stream_lines=20000
-	make_input $stream_lines
-	lines_per_second at "${!1}" /bench/publisher 4096 /tmp/lines$stream_lines >/tmp/sample
-	record "80 ms, $1" </tmp/sample
-}
-
 scenario_stream_far() {
-	if [ "$system" = nats ]; then
-		start_nats encrypted
-		publish 256 2000 >/dev/null
-		follower=$((leader % 3 + 1))
-		links 80000
-		repeat far_publisher leader
-		repeat far_publisher follower
-		perfect_links
-		stop_nats
-		return
-	fi
 	repeat far_streams "80 ms" 80000
+	[ "$system" = paxos ] || return 0
 	slow_disks 16000
 	repeat far_streams zones 16000
 }

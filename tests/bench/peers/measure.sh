@@ -147,11 +147,13 @@ nats_configuration() { # node, encrypted|plain
 	EOF
 }
 
-create_stream() { at 1 /bench/publisher create >/tmp/nats.leader; }
+create_stream() { at 1 /bench/publisher create && at 1 /bench/publisher settle >/tmp/nats.leader; }
+nats_leader() { tr -dc 0-9 </tmp/nats.leader; }
 
-# Start three servers with a new stream, and set $leader to the stream's leader.
+# Start three servers with a new stream, whose leader becomes $leader.
 start_nats() { # encrypted|plain
 	local i
+	nodes=3
 	# The guest's clock starts at a fixed date, before the certificate is valid.
 	date -s "@$(stat -c %Y /bench/nats.pem)" >/dev/null
 	mount_data tmpfs
@@ -161,10 +163,10 @@ start_nats() { # encrypted|plain
 		nats_servers+=($!)
 	done
 	comes_true 30 create_stream >&2 || { tail -n 3 /tmp/nats?.log >&2; false; }
-	leader=$(tr -dc 0-9 </tmp/nats.leader)
+	find_roles
 }
 
-stop_nats() {
+nats_end() {
 	kill -KILL "${nats_servers[@]}"
 	wait "${nats_servers[@]}" 2>/dev/null || true
 	nats_servers=()
