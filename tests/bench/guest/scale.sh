@@ -18,12 +18,14 @@ end_trimmed() {
 	unset follower
 }
 
-# The load is a tenth larger than the journal.
+# The warm-up hides a new group's first commits.  After it, the load is a tenth larger than the
+# journal.
 across_a_trim() { # case, MiB of journal, values of 32 KiB per second
 	local node
 	cloud_disks
 	options="--retain 1000000" begin "$2M"
-	generate "$leader" -s 32768 -d 256 -r "$3" -n $(($2 * 35)) -t 600000 | record "$1"
+	generate "$leader" -s 32768 -d 256 -r "$3" -w 500 -n $(($2 * 35)) -t 600000 |
+		record "$1"
 	for node in 1 2 3; do [ "$(field $node first)" -gt 1 ]; done
 	end_trimmed
 	rmmod null_blk
