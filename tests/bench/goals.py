@@ -83,6 +83,7 @@ SCENARIOS = {
     "stream-memory": {"paxos": 1},
     "stream-cost": {"paxos": 3, "nats": 3},
     "stream-far": {"paxos": 3, "nats": 3},
+    "stream-disk": {"paxos": 3, "nats": 3},
     "stream-clients": {"paxos": 3},
     "print": {"paxos": 3},
     "busy": {"paxos": 2},
@@ -338,6 +339,10 @@ def over_nats(view: View, case: str, setting: str) -> Series:
     return view(case, "each_us") / theirs
 
 
+def over_nats_rate(view: View, case: str) -> Series:
+    return view(case, "per_s") / view._replace(system="nats")(case, "per_s")
+
+
 def longest(view: View, *cases: str) -> Series:
     """The samples are different callers and hosts, and not only repetitions."""
     return Series([max(ms for case in cases for ms in view(case, "ms").values) / 1000])
@@ -463,11 +468,14 @@ ROWS = [
     Row("stream-cost", "The same without a key / NATS without TLS",
         lambda v: over_nats(v, "plain, ordered", "plain"), at_most=0.333),
     *(Row("stream-far", f"Lines per second at an RTT of 80 ms, {node} / NATS",
-          lambda v, case=f"80 ms, {node}":
-          v(case, "per_s") / v._replace(system="nats")(case, "per_s").median, at_least=2)
+          lambda v, case=f"80 ms, {node}": over_nats_rate(v, case), at_least=2)
       for node in ("leader", "follower")),
     Row("stream-far", "Lines per second across three zones, leader / with a window of 256",
         lambda v: v("zones, leader", "per_s") / NARROW_ZONES_PER_S, at_least=4),
+    Row("stream-disk", "Lines per second with writes of 8 ms at an RTT of 0.8 ms / NATS",
+        lambda v: over_nats_rate(v, "disk 8 ms, RTT 0.8 ms"), at_least=2.5),
+    Row("stream-disk", "Lines per second with writes of 16 ms, at an RTT of 1.6 ms / of 16 ms",
+        lambda v: v.ratio("disk 16 ms, RTT 1.6 ms", "disk 16 ms, RTT 16 ms"), at_least=0.95),
     Row("stream-clients", "Instructions per line with `--client`, after 500 other ids / without it",
         lambda v: v.ratio("client", "ordered", "each_us"), at_most=1.05),
     Row("print", "Thousand instructions for `learn --raw` of a value of 200 bytes",

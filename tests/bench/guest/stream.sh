@@ -223,6 +223,28 @@ scenario_stream_far() {
 	repeat far_streams zones 16000
 }
 
+# A new group has seen no shorter RTT, and the run includes the widening of its window.
+disk_stream() { # case, us for each disk request, RTT in us
+	local stream_lines=15000
+	nodes=3
+	slow_disks "$2"
+	if [ "$system" = nats ]; then
+		links "$3"
+		start_nats encrypted ext4
+	else
+		begin_wide 32M "$3"
+	fi
+	timed_stream "$1" ordered "$leader"
+	end
+}
+
+scenario_stream_disk() {
+	repeat disk_stream "disk 8 ms, RTT 0.8 ms" 8000 800
+	[ "$system" = paxos ] || return 0
+	repeat disk_stream "disk 16 ms, RTT 1.6 ms" 16000 1600
+	repeat disk_stream "disk 16 ms, RTT 16 ms" 16000 16000
+}
+
 # The table of client ids is nearly full, as it is after many runs with a new id each.
 scenario_stream_clients() {
 	local producer i

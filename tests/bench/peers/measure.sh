@@ -151,12 +151,12 @@ create_stream() { at 1 /bench/publisher create && at 1 /bench/publisher settle >
 nats_leader() { tr -dc 0-9 </tmp/nats.leader; }
 
 # Start three servers with a new stream, whose leader becomes $leader.
-start_nats() { # encrypted|plain
+start_nats() { # encrypted|plain, [file system]
 	local i
 	nodes=3
 	# The guest's clock starts at a fixed date, before the certificate is valid.
 	date -s "@$(stat -c %Y /bench/nats.pem)" >/dev/null
-	mount_data tmpfs
+	mount_data "${2:-tmpfs}"
 	for i in 1 2 3; do
 		nats_configuration $i "$1" >/tmp/nats$i.conf
 		nsenter --net=/run/netns/n$i /bench/nats-server -c /tmp/nats$i.conf >/tmp/nats$i.log 2>&1 &
