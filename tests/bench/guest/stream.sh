@@ -5,6 +5,7 @@
 
 stream_lines=5000
 stream_client=0
+nats_window=4096
 
 # The input of a run is /tmp/linesCOUNT.  Its lines are numbered, and already sorted.
 make_input() { # count
@@ -195,7 +196,7 @@ scenario_stream_cost() {
 timed_stream() { # case, producer, node
 	make_input "$stream_lines"
 	if [ "$system" = nats ]; then
-		lines_per_second publish 4096 "$3" "$stream_lines"
+		lines_per_second publish "$nats_window" "$3" "$stream_lines"
 	else
 		checked lines_per_second "$2" "$3" "$stream_lines"
 	fi >/tmp/sample
@@ -204,7 +205,7 @@ timed_stream() { # case, producer, node
 
 # Each run has a new group, so it includes the widening of the log and of the congestion windows.
 far_streams() { # case, RTT in us
-	local stream_lines=20000
+	local stream_lines=20000 nats_window=16384
 	if [ "$system" = nats ]; then
 		begin_nats_stream encrypted
 	else
