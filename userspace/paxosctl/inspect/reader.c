@@ -4,12 +4,17 @@
  * by block, and each sector of an unreadable block is marked as such.
  */
 #include <stdlib.h>
+#include <string.h>
 
 #include "../cli/output.h"
 #include "reader.h"
 
-/* The size of the read-ahead; several times PAXOS_LARGE_WINDOW. */
-#define WINDOW_BYTES (4u << 20)
+#define WINDOW_BYTES	(4u << 20)
+/* Sequential reads double in size.  A running node's commits may have to wait for a whole read. */
+#define READ_MIN	(64u << 10)
+#define READ_MAX	(1u << 20)
+
+static_assert(PAXOS_LARGE_WINDOW + READ_MAX <= WINDOW_BYTES, "a window and a read fit");
 
 /* Returns an error only if no block is readable. */
 static int read_blocks(const struct image *image, uint64_t offset, u8 *to, size_t bytes)
@@ -59,23 +64,48 @@ void reader_close(struct ring_reader *reader)
 	free(reader->window);
 }
 
-int reader_window(struct ring_reader *reader, uint64_t offset, const u8 **at)
+/* Appends @bytes of the ring to the window.  Returns an error only if no block is readable. */
+static int read_more(struct ring_reader *reader, size_t bytes)
 {
 	const struct paxos_ring *ring = reader->ring;
-	size_t part = port_min(WINDOW_BYTES, ring->offset + ring->size - offset);
-	uint64_t skip = paxos_ring_distance(ring, reader->base, offset);
-	int error, wrapped;
+	uint64_t from = (reader->base - ring->offset + reader->filled) % ring->size;
+	size_t part = port_min(bytes, ring->size - from);
+	u8 *to = reader->window + reader->filled;
+	int error = read_blocks(reader->image, ring->offset + from, to, part);
 
-	if (reader->base && skip + paxos_ring_window(ring) <= WINDOW_BYTES) {
-		*at = reader->window + skip;
-		return 0;
+	if (part < bytes && !read_blocks(reader->image, ring->offset, to + part, bytes - part))
+		error = 0;
+	reader->filled += bytes;
+	return error;
+}
+
+int reader_window(struct ring_reader *reader, uint64_t offset, const u8 **at)
+{
+	uint64_t skip = paxos_ring_distance(reader->ring, reader->base, offset);
+	size_t bytes = paxos_ring_window(reader->ring);
+
+	if (!reader->base || skip >= reader->filled) {
+		reader->base = offset;
+		reader->filled = 0;
+		reader->ahead = READ_MIN;
+		*at = reader->window;
+		return read_more(reader, bytes);
 	}
-	error = read_blocks(reader->image, offset, reader->window, part);
-	wrapped = read_blocks(reader->image, ring->offset, reader->window + part,
-			      WINDOW_BYTES - part);
-	reader->base = offset;
-	*at = reader->window;
-	return error ?: wrapped;
+	if (skip + bytes > reader->filled) {
+		size_t more = port_max(skip + bytes - reader->filled, reader->ahead);
+
+		if (reader->filled + more > WINDOW_BYTES) {
+			reader->base = offset;
+			reader->filled -= skip;
+			memmove(reader->window, reader->window + skip, reader->filled);
+			skip = 0;
+		}
+		reader->ahead = port_min(2 * reader->ahead, (size_t)READ_MAX);
+		/* If this fails, the marks tell the caller, which may not need these blocks. */
+		read_more(reader, more);
+	}
+	*at = reader->window + skip;
+	return 0;
 }
 
 int reader_span(struct ring_reader *reader, uint64_t offset, size_t bytes, const u8 **at)

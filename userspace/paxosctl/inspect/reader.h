@@ -11,6 +11,8 @@ struct ring_reader {
 	const struct paxos_ring *ring;
 	u8 *window;			/* data that was read ahead */
 	uint64_t base;			/* device offset of @window; 0: it is empty */
+	size_t filled;			/* bytes in @window */
+	size_t ahead;			/* the least size of the next sequential read */
 	u8 *scratch;			/* PAXOS_LARGE_BATCH_MAX bytes, for parsing a batch */
 	struct paxos_rebuild rebuild;
 };
@@ -22,7 +24,7 @@ void reader_close(struct ring_reader *reader);
 
 /*
  * These set *@at to the data from device offset @offset on, which is valid until the next call.
- * They return a negative errno if a whole read failed; all its sectors are then marked unreadable.
+ * Unreadable sectors are marked.  A negative errno means that all of them are unreadable.
  * A window has paxos_ring_window() bytes and wraps at the end of the ring.
  */
 int reader_window(struct ring_reader *reader, uint64_t offset, const u8 **at);
