@@ -56,8 +56,7 @@ static bool sound(const struct inspection *seen)
 	return seen->outcome == OUTCOME_OK && !seen->damages;
 }
 
-/* A start refuses a device that holds a foreign signature, and so does a salvage in place. */
-static void check_not_reused(struct inspection *seen)
+void inspect_signature(struct inspection *seen)
 {
 	char found[SIGNATURE_TEXT_MAX];
 	int error = signature_find_foreign(seen->image.fd, found);
@@ -83,7 +82,7 @@ int inspect_replay(struct inspection *seen, inspect_record_fn *show)
 		return code;
 	if (seen->good)
 		inspect_journal(seen, show);
-	check_not_reused(seen);
+	inspect_signature(seen);
 	return EXIT_DONE;
 }
 

@@ -109,6 +109,8 @@ void inspect_outcome(struct inspection *seen, enum outcome outcome, const char *
 typedef void inspect_record_fn(const struct paxos_batch_view *view,
 			       const struct paxos_record *record);
 int inspect_replay(struct inspection *seen, inspect_record_fn *show);
+/* A start refuses a device that holds a foreign signature, and so does a salvage in place. */
+void inspect_signature(struct inspection *seen);
 
 /*
  * Replaces *@word by the device of a group, if it names a configuration file or a configured group

@@ -11,10 +11,11 @@ struct copy {
 	uint64_t ring_size;
 	bool in_place;			/* the new ring is an extension of the old one */
 	uint64_t through;		/* unless 0, the copy may end once this slot is chosen */
+	struct copier *copier;		/* the progress; NULL at first */
 
 	/* The results. */
 	struct paxos_super super;	/* describes the copy; the caller writes it */
-	struct inspection seen;		/* a replay of the copy */
+	struct inspection seen;		/* of copy_journal(): a replay of the copy */
 };
 
 /*
@@ -23,6 +24,19 @@ struct copy {
  * -EBADMSG: a record is corrupt.
  */
 int copy_journal(struct copy *copy);
+
+/*
+ * A complete copy in rounds, each of which reads back what it has written.  Before a round, the
+ * caller reads the superblock of @copy->from again.  copy_close() must follow.
+ *
+ * copy_advance() copies what a running node has added, and sets *@bytes to its size.  It leaves
+ * corruption and a lack of space to copy_finish(), which needs a stopped node and, in place, an
+ * extended device.  The errors are those above, and -EILSEQ: the copy reads back differently.
+ */
+int copy_advance(struct copy *copy, uint64_t *bytes);
+int copy_finish(struct copy *copy);
+void copy_close(struct copy *copy);
+
 /* Stamps the ring of @ring_size bytes for the disk of @super. */
 int copy_prepare(int fd, const struct paxos_super *super, uint64_t ring_size);
 

@@ -4,9 +4,9 @@
  * its disk UUID, its promises and its log, so the other members see only a restart.
  *
  * In place, one superblock update switches to the larger ring.  dormant.c explains a move.  Either
- * way, the new space is formatted while the node runs, and the copy is replayed and compared with
- * the original before anything refers to it.  Nothing records how far the formatting got, so a
- * repetition formats all of that space again.
+ * way, the new space is formatted and the log is copied while the node runs.  The stop is only for
+ * what the node has written since.  The copy is read back before anything refers to it.  Nothing
+ * records how far the formatting or the copy got, so a repetition does both again.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -30,6 +30,13 @@
 #include "../disk/layout.h"
 #include "../group/groups.h"
 #include "procedures.h"
+
+/* A round of the copy that takes no more than this leaves little for the stop. */
+#define CAUGHT_UP_BYTES	(1u << 20)
+/* After a longer wait, the copy catches up again. */
+#define BRIEF_WAIT_US	500000
+/* How often the copy may fall behind, in its rounds or in a wait, before the node stops anyway. */
+#define SETBACKS_MAX	2
 
 struct resize {
 	struct conf conf;
@@ -60,22 +67,30 @@ static bool is_file(const char *path)
 	return backing_is_file(path) || (access(path, F_OK) && errno == ENOENT);
 }
 
+/* Opens a device that may be in use, without a claim that would keep its node from starting. */
+static bool open_shared(const char *path, struct image *image)
+{
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	off_t size = fd < 0 ? -1 : lseek(fd, 0, SEEK_END);
+
+	*image = (struct image) { .path = path, .fd = fd, .size = size, .in_use = true };
+	if (size < 0) {
+		image_close(image);
+		return false;
+	}
+	/* The module's writes bypass the page cache. */
+	device_try_direct_io(fd);
+	return true;
+}
+
 /* Reads a superblock of a device that may be in use.  Returns the device's size, or 0. */
 static uint64_t peek(const char *path, struct paxos_super *super)
 {
-	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	off_t size;
+	struct image image;
+	bool found = open_shared(path, &image) && super_read(image.fd, image.size, super);
 
-	if (fd < 0)
-		return 0;
-	/* The module's writes bypass the page cache of a block device. */
-	if (!backing_is_file(path))
-		device_try_direct_io(fd);
-	size = lseek(fd, 0, SEEK_END);
-	if (size < 0 || !super_read(fd, size, super))
-		size = 0;
-	close(fd);
-	return size;
+	image_close(&image);
+	return found ? image.size : 0;
 }
 
 /* Chooses the size of the new ring.  @device_size is ignored for a file. */
@@ -136,15 +151,102 @@ static int await_safe_stop(struct resize *resize, bool preliminary)
 	return code;
 }
 
+/* Such a node has shown that it can start from its journal, and is worth keeping up. */
+static bool is_serving(const struct resize *resize)
+{
+	return resize->running && resize->status.state == PAXOS_STATE_OK;
+}
+
+static int copy_failed(const struct resize *resize, int error)
+{
+	if (error == -EILSEQ)
+		return fail(EXIT_UNHEALTHY, "the journal is unchanged, because %s does not return what was written: check that device",
+			    resize->path);
+	if (!error)
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "cannot copy %s to %s: %s", resize->conf.device, resize->path,
+		    strerror(-error));
+}
+
+/* Copies what the running node has added.  A changed source is refused only after the stop. */
+static int copy_added(struct resize *resize, uint64_t *bytes)
+{
+	struct inspection *from = must(calloc(1, sizeof(*from)));
+	int code = open_shared(resize->conf.device, &from->image) ? inspect_super(from) : EXIT_DONE;
+
+	*bytes = 0;
+	if (!code && from->good && from->super->ring_size == resize->super.ring_size &&
+	    !memcmp(from->super->disk, resize->super.disk, sizeof(resize->super.disk))) {
+		resize->copy.from = from;
+		code = copy_failed(resize, copy_advance(&resize->copy, bytes));
+		resize->copy.from = NULL;
+	}
+	image_close(&from->image);
+	free(from);
+	return code;
+}
+
+static int catch_up(struct resize *resize)
+{
+	uint64_t bytes = UINT64_MAX;
+	int code = EXIT_DONE;
+
+	if (!is_serving(resize))
+		return EXIT_DONE;
+	step("precopy", "copying the journal while the node runs");
+	for (int setbacks = 0; !code && bytes > CAUGHT_UP_BYTES && setbacks < SETBACKS_MAX;) {
+		uint64_t previous = bytes;
+
+		code = copy_added(resize, &bytes);
+		setbacks += bytes > previous / 4 * 3;
+	}
+	return code;
+}
+
+/* Nothing comes between the wait and the stop, because the wait reserves nothing. */
 static int stop_safely(struct resize *resize)
 {
-	int code = await_safe_stop(resize, false);
+	uint64_t began_us;
+	int code, setbacks = 0;
 
+	do {
+		code = catch_up(resize);
+		began_us = now_us();
+		code = code ?: await_safe_stop(resize, false);
+	} while (!code && is_serving(resize) && now_us() - began_us > BRIEF_WAIT_US &&
+		 ++setbacks < SETBACKS_MAX);
 	if (code || !resize->running)
 		return code;
 	code = node_stop(&resize->conf);
 	resize->stopped = !code;
 	return code;
+}
+
+static int refuse_damaged(const struct inspection *from)
+{
+	if (from->outcome == OUTCOME_OK && !from->faulty)
+		return EXIT_DONE;
+	return fail(EXIT_UNHEALTHY, "%s is damaged (%s): replace the node instead",
+		    from->image.path, from->faulty ? "it has corrupt values" : from->reason);
+}
+
+static int replay_source(struct resize *resize)
+{
+	return inspect_replay(&resize->from, NULL) ?: refuse_damaged(&resize->from);
+}
+
+/* The copy checks each batch.  Only a replay checks that their records are consistent. */
+static int check_source(struct resize *resize)
+{
+	struct inspection *from = &resize->from;
+	int code = inspect_super(from);
+
+	if (code)
+		return code;
+	if (!is_serving(resize) || !from->good || from->super->state == PAXOS_SUPER_FORGOTTEN)
+		return replay_source(resize);
+	inspect_signature(from);
+	return refuse_damaged(from);
 }
 
 /* The caller closes the image in any case. */
@@ -159,37 +261,26 @@ static int open_source(struct resize *resize)
 	image->path = resize->conf.device;
 	image->fd = fd;
 	device_try_direct_io(fd);
-	code = inspect_replay(from, NULL);
-	if (code)
-		return code;
-	if (from->outcome != OUTCOME_OK || from->faulty)
-		return fail(EXIT_UNHEALTHY, "%s is damaged (%s): replace the node instead",
-			    image->path, from->faulty ? "it has corrupt values" : from->reason);
-	if (memcmp(from->super->disk, resize->super.disk, sizeof(resize->super.disk)))
+	code = check_source(resize);
+	if (!code && memcmp(from->super->disk, resize->super.disk, sizeof(resize->super.disk)))
 		return fail(EXIT_REFUSED, "%s has just been reformatted", image->path);
-	return EXIT_DONE;
+	return code;
 }
 
-static int copy_and_compare(struct resize *resize)
+static int finish_copy(struct resize *resize)
 {
-	const struct inspection *from = &resize->from, *copy = &resize->copy.seen;
-	int error;
+	const struct inspection *from = &resize->from;
+	int code, error;
 
-	step("copy", "copying and verifying the journal");
+	step("copy", "completing and verifying the copy");
 	resize->copy.from = from;
-	error = copy_journal(&resize->copy);
-	if (error == -EFBIG)
+	error = copy_finish(&resize->copy);
+	/* A replay describes the damage, and measures the log. */
+	code = error == -EBADMSG || error == -EFBIG ? replay_source(resize) : EXIT_DONE;
+	if (!code && error == -EFBIG)
 		return fail(EXIT_REFUSED, "the journal is unchanged, because its contents need more space to be rearranged: use a size of at least %"
 			    PRIu64 "M", (uint64_t)((from->ring.size + from->bytes) >> 20) + 2);
-	if (error)
-		return write_failed(resize, error);
-	if (copy->outcome != OUTCOME_OK || copy->damages > from->damages ||
-	    copy->next != from->next || copy->delivered != from->delivered ||
-	    memcmp(&copy->vow, &from->vow, sizeof(copy->vow)) ||
-	    memcmp(copy->records, from->records, sizeof(copy->records)))
-		return fail(EXIT_UNHEALTHY, "the journal is unchanged, because %s does not return what was written: check that device",
-			    resize->path);
-	return EXIT_DONE;
+	return code ?: copy_failed(resize, error);
 }
 
 /* The size of the device that the superblocks will record. */
@@ -262,18 +353,17 @@ static int grow(struct resize *resize)
 	struct copy *copy = &resize->copy;
 	int code = check_growth(resize) ?: format_added(resize);
 
+	copy->to = (struct image) {
+		.path = resize->path, .fd = resize->extension.fd, .size = grown_size(resize),
+	};
+	copy->in_place = true;
 	if (!code && resize->running)
 		code = stop_safely(resize) ?: open_source(resize);
-	code = code ?: extend(resize);
-	if (code)
-		return code;
-	copy->to = from->image;
-	copy->in_place = true;
-	code = copy_and_compare(resize);
+	code = code ?: extend(resize) ?: finish_copy(resize);
 	if (code)
 		return code;
 	step("switch", "switching to the larger journal");
-	return write_failed(resize, super_advance(copy->to.fd, from->super, &copy->super));
+	return write_failed(resize, super_advance(from->image.fd, from->super, &copy->super));
 }
 
 /* The shortest length of its file that the node accepts.  @incarnation ran when we opened it. */
@@ -377,7 +467,7 @@ static int close_destination(struct resize *resize, int code)
 	return code;
 }
 
-/* The node runs until the destination is formatted.  That can take long, so a check comes first. */
+/* The node runs until the destination is filled.  That can take long, so a check comes first. */
 static int fill_destination(struct resize *resize)
 {
 	struct copy *copy = &resize->copy;
@@ -396,7 +486,7 @@ static int fill_destination(struct resize *resize)
 	dormant_set(&copy->super, DORMANT_RETIRED, &note);
 	code = write_failed(resize, super_replace(fd, NULL, 0, &copy->super, copy->to.size) ?:
 				    copy_prepare(fd, &resize->super, copy->ring_size)) ?:
-	       stop_safely(resize) ?: open_source(resize) ?: copy_and_compare(resize);
+	       stop_safely(resize) ?: open_source(resize) ?: finish_copy(resize);
 	if (code)
 		return code;
 	dormant_set(&copy->super, DORMANT_ARRIVING, &note);
@@ -519,6 +609,7 @@ static int resize_run(const struct args *args)
 	}
 	if (resize->rescued >= 0)
 		close(resize->rescued);
+	copy_close(&resize->copy);
 	free(resize->from.live);
 	free(resize);
 	return code;
@@ -527,8 +618,8 @@ static int resize_run(const struct args *args)
 COMMAND(resize, "resize", resize_run, CATEGORY_SPACE, "GROUP [DEVICE]",
 	"grow this node's journal, or move it to another device", .example = "kv --size 1G",
 	.options = resize_options, .changes = true,
-	.notes = "The node keeps its id and its log. It runs while the new space is formatted, is "
-		 "stopped once that is safe, and is running when the command ends. DEVICE is a "
-		 "blank block device or a new file. "
+	.notes = "The node keeps its id and its log. It runs while the new space is formatted and "
+		 "the log is copied, is stopped once that is safe, and is running when the command "
+		 "ends. DEVICE is a blank block device or a new file. "
 		 "Run it on one host at a time: concurrent commands can stop a majority.",
 	.force = "stop the node even if the group needs it, and accept a misaligned DEVICE");
