@@ -96,7 +96,7 @@ SANITIZE := -O1 -g1 -U_FORTIFY_SOURCE $(sanitizers)
 listed = $(foreach name,$1,$(or $(wildcard paxosctl/$(name).c),$(error no source paxosctl/$(name).c)))
 parsers := $(call listed,cli/* disk/super config/conf config/conf_place group/config config/setting \
 	inspect/* recover/salvage recover/survey recover/merge recover/rescue recover/rebuild \
-	recover/conditions recover/histories)
+	recover/conditions recover/histories recover/copy)
 
 build/tool.a: $(filter-out $(library),$(objects))
 build/sanitized.a: $(parsers:paxosctl/%.c=build/san_%.o) $(core:build/%=build/san_%) \
@@ -131,6 +131,9 @@ tests/test_inspect tests/test_config: tests/%: build/san_%.o build/sanitized.a b
 
 salvage_test := build/san_test_salvage.o build/san_cluster.o build/sanitized.a build/tool.a \
 	$(library)
+
+tests/test_copy: build/san_test_copy.o build/san_cluster.o build/sanitized.a build/tool.a $(library)
+	$(link_test) $(SANITIZE)
 
 tests/test_salvage: $(salvage_test)
 	$(link_test) $(SANITIZE)

@@ -231,6 +231,17 @@ half_extension_starts() {
 		dd if=/tmp/copy1 of=/tmp/1.img bs=4k seek=1 conv=notrunc && reboot_node 1
 }
 
+catches_up_after_a_wait() {
+	local pid
+	PAXOSCTL_STOP_AT=format nsenter --net=/run/netns/n1 \
+		paxosctl resize "$(conf 1)" --size "$1M" >/tmp/steps &
+	pid=$!
+	comes_true 20 grep -q '^State:.T' /proc/$pid/status && stop_node 2
+	kill -CONT $pid
+	comes_true 20 grep -q ^wait: /tmp/steps && sleep 1 && reboot_node 2 && wait $pid &&
+		is 2 grep -c ^precopy: /tmp/steps
+}
+
 needed_node_stays() {
 	stop_node 2 && refuses 3 'not safe to stop' with_conf 3 resize -t 5 && is_well 3 &&
 		reboot_node 2
@@ -245,7 +256,7 @@ ok "and wrap around" fill 1 260
 ok "a growth that cannot hold the wrapped part is refused" \
 	refuses 2 'use a size of at least' with_conf 1 resize --size 16400K
 mib=24
-for step in switch check allocate format wait stop extend copy start 'done'; do
+for step in switch check allocate format precopy wait stop extend copy start 'done'; do
 	ok "growing a file survives a kill at $step" under_load 2 growth_survives $step $((mib += 2))
 done
 for step in wait extend; do
@@ -255,11 +266,12 @@ ok "a smaller size follows a kill at switch" smaller_repetition switch $((mib +=
 ok "a refusal after the formatting restores the file" late_refusal $((mib + 1)) true
 ok "or only frees its blocks, if the node has restarted" late_refusal 60 reboot_node 1
 ok "a node starts after a cut between two superblock copies" half_extension_starts
-for step in check format wait stop copy configure retire start 'done'; do
+for step in check format precopy wait stop copy configure retire start 'done'; do
 	ok "a move survives a kill at $step" under_load 1 move_survives $step
 done
 ok "a copy whose source has run since never starts" stale_copy_is_refused
 ok "a node that the quorum needs is not stopped" needed_node_stays
+ok "the copy catches up again after a long wait" catches_up_after_a_wait 61
 mib=36
 for step in format wait stop extend copy; do
 	ok "a device that has grown survives a kill at $step" \

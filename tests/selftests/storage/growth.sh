@@ -30,7 +30,7 @@ remove_disk() {
 
 new_disk() {
 	remove_disk && rm -rf /tmp/host1 && mkdir -p /tmp/host1 /mnt &&
-		modprobe null_blk nr_devices=1 memory_backed=1 irqmode=2 completion_nsec=524000 \
+		modprobe null_blk nr_devices=2 memory_backed=1 irqmode=2 completion_nsec=524000 \
 			gb=2 bs=4096 queue_mode=2 submit_queues=1 hw_queue_depth=1 max_sectors=128 \
 			no_sched=1
 }
@@ -100,10 +100,11 @@ file_has() { # MiB of length, MiB of blocks
 		[ $(($(stat -c %b $file) >> 11)) = "$2" ]
 }
 
-# paused_resize STEP MIB COMMAND...: runs the command within a resize.  Returns 99 if the command
-# fails, and otherwise the status of resize.
+# paused_resize STEP MIB COMMAND...: runs the command within a resize, which moves the journal if
+# $to is set.  Returns 99 if the command fails, and otherwise the status of resize.
 paused_resize() {
-	PAXOSCTL_STOP_AT=$1 nsenter --net=/run/netns/n1 paxosctl resize $conf --force --size "$2M" &
+	PAXOSCTL_STOP_AT=$1 nsenter --net=/run/netns/n1 \
+		paxosctl resize $conf ${to:+"$to"} --force --size "$2M" &
 	local pid=$! status=0
 	comes_true 20 grep -q '^State:.T' /proc/$pid/status && "${@:3}" || status=99
 	kill -CONT $pid
@@ -159,6 +160,52 @@ reused_device_is_not_written() {
 		is 0 u32_at /dev/nullb0 $(((18 << 20) - 4))
 }
 
+add() { long_lines $(($1 * 52)) | px 1 propose kv --lines >/dev/null; } # MiB
+
+keep() { # values
+	local slot
+	slot=$(($(field 1 durable) - $1)) && px 1 trim kv $slot && first_is 1 $((slot + 1))
+}
+
+# In a journal of 17 MiB, this leaves a log of 9 MiB, of which about 6 MiB follow the wrap.
+wrap() { add 8 && keep 1 && add 6 && keep 1 && add 9; }
+values_sum() { px 1 learn kv --raw >/tmp/log && md5sum </tmp/log; }
+io_kib() { awk '{ sum += $3 + $7 } END { print int(sum / 2) }' /sys/block/nullb?/stat; }
+begin_count() { echo 3 >/proc/sys/vm/drop_caches && counted_from=$(io_kib); }
+counted_kib() { echo $(($(io_kib) - counted_from)); }
+
+trim_and_write() {
+	keep 420 && lines_of late 20 | px 1 propose kv --lines >/dev/null &&
+		sum_at_stop=$(values_sum) && begin_count
+}
+
+# userspace/tests/test_copy.c has the other things that a node can do before its stop.
+stops_like_a_restart() { # kind, destination, command that fills the log
+	local to=$2 in_stop in_restart
+	"on_$1" && "${@:3}" && paused_resize stop 26 trim_and_write && in_stop=$(counted_kib) &&
+		is $((26 << 20)) field 1 size && is "$sum_at_stop" values_sum &&
+		begin_count && restart && in_restart=$(counted_kib) || return
+	echo "# I/O: $in_stop KiB from the stop on, $in_restart KiB in a restart" | tee /tmp/figure
+	[ "$in_stop" -le $((2 * in_restart)) ]
+}
+
+lose_batches() { add 2 && dd if=/dev/zero of=/dev/nullb0 bs=512k seek=1 count=1 oflag=direct; }
+
+late_corruption_is_refused() {
+	local to=/dev/nullb1
+	on_device && refuses 4 'is damaged' paused_resize stop 17 lose_batches &&
+		is /dev/nullb0 journal
+}
+
+drop_writes() { echo "0 40960 flakey /dev/nullb1 0 0 100000 1 drop_writes" | remap 1; }
+
+faulty_destination_is_refused() {
+	local to=/dev/mapper/disk1
+	on_device && echo "0 40960 linear /dev/nullb1 0" | remap 1 &&
+		refuses 4 'does not return what was written' paused_resize precopy 17 drop_writes &&
+		has_values && is /dev/nullb0 journal && is 1 field 1 incarnation
+}
+
 # The log is a small part of its journal, or fills it.
 restores_into() { # values of 16,000 bytes, least and most MiB of the new journal
 	local ring written
@@ -184,6 +231,14 @@ for kind in $(! thorough || echo file loop_device); do
 	measured "formatting delays the commits to a ${kind/_/ } only briefly" \
 		commits_meanwhile "$kind"
 done
+measured "the stop to grow a wrapped log takes at most twice the I/O of a restart" \
+	stops_like_a_restart device '' wrap
+if thorough; then
+	measured "so does the stop to grow a file" stops_like_a_restart file '' add 9
+	measured "or to move a journal" stops_like_a_restart device /dev/nullb1 add 9
+fi
+ok "corruption after the early copy is refused" late_corruption_is_refused
+ok "a destination that loses writes is refused before the stop" faulty_destination_is_refused
 ok "a full file system is refused, and the node keeps running" full_file_system
 ok "resize without a size frees the blocks that a kill has left" frees_what_a_kill_left
 ok "a repetition with a smaller size shortens the file, but not while the node runs" \
