@@ -197,6 +197,12 @@ late_corruption_is_refused() {
 		is /dev/nullb0 journal
 }
 
+early_corruption_changes_nothing() {
+	on_device && lose_batches || return
+	px 1 resize $conf --force --size 26M >/tmp/resized 2>&1
+	grep 'is damaged' /tmp/resized && lacks '^extend' cat /tmp/resized
+}
+
 drop_writes() { echo "0 40960 flakey /dev/nullb1 0 0 100000 1 drop_writes" | remap 1; }
 
 faulty_destination_is_refused() {
@@ -238,6 +244,7 @@ if thorough; then
 	measured "or to move a journal" stops_like_a_restart device /dev/nullb1 add 9
 fi
 ok "corruption after the early copy is refused" late_corruption_is_refused
+ok "earlier corruption is refused before the device is extended" early_corruption_changes_nothing
 ok "a destination that loses writes is refused before the stop" faulty_destination_is_refused
 ok "a full file system is refused, and the node keeps running" full_file_system
 ok "resize without a size frees the blocks that a kill has left" frees_what_a_kill_left

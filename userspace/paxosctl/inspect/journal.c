@@ -191,6 +191,11 @@ static int see_batch(struct paxos_restore *restore, struct paxos_batch_view *vie
 	struct reading *reading = reading_of(restore);
 	struct inspection *seen = reading->seen;
 
+	/* The node may have written the batch after this part of the window was read. */
+	if (view->rebuilt && seen->image.in_use) {
+		reader_discard(&reading->reader);
+		reader_window(&reading->reader, view->address, &at);
+	}
 	reading->tries = 0;
 	seen->batches++;
 	seen->faulty += view->faulty;

@@ -421,6 +421,7 @@ int copy_advance(struct copy *copy, uint64_t *bytes)
 	int error = copy_round(copier, true);
 
 	*bytes = copier->bytes;
+	copy->intact = error != -EBADMSG && copier->tail != PAXOS_REPLAY_DAMAGED;
 	return error && error != -EFBIG && error != -EBADMSG ? error : verify(copier, false);
 }
 

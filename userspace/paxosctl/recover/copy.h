@@ -14,6 +14,7 @@ struct copy {
 	struct copier *copier;		/* the progress; NULL at first */
 
 	/* The results. */
+	bool intact;			/* of copy_advance(): it has met no corruption */
 	struct paxos_super super;	/* describes the copy; the caller writes it */
 	struct inspection seen;		/* of copy_journal(): a replay of the copy */
 };

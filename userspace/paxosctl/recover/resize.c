@@ -243,7 +243,8 @@ static int check_source(struct resize *resize)
 
 	if (code)
 		return code;
-	if (!is_serving(resize) || !from->good || from->super->state == PAXOS_SUPER_FORGOTTEN)
+	if (!is_serving(resize) || !resize->copy.intact || !from->good ||
+	    from->super->state == PAXOS_SUPER_FORGOTTEN)
 		return replay_source(resize);
 	inspect_signature(from);
 	return refuse_damaged(from);
