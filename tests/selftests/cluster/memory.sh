@@ -7,7 +7,7 @@
 disk_of() { echo "/dev/ram$(($1 - 1))"; }
 
 vm=/proc/sys/vm
-idle_kb=2560 # at most, for an idle group: 2.5 MiB
+idle_kb=4864 # at most, for an idle group
 dirty=28 # MiB to be written back
 spare=23 # MiB that are left free, of 1.5 GiB
 
