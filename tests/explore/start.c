@@ -61,7 +61,7 @@ const char *start_group(struct node *nodes, struct world *world)
 	budget.lazy = lazy;
 	for (u32 i = 0; i < NODES; i++)
 		if (nodes[i].delivered != FIRST_SLOT - 1 + budget.filled)
-			fatal("node %u has not delivered all slots before the search begins", i + 1);
+			fatal("node %u has not delivered all slots before the search", i + 1);
 	world->votes = 0;
 	return violation;
 }
