@@ -79,6 +79,7 @@ SCENARIOS = {
     "files-read": {"paxos": 3},
     "disk-writes": {"paxos": 2, "etcd": 2},
     "disk-reads": {"paxos": 2},
+    "read-beside": {"paxos": 2},
     "stream": {"paxos": 3},
     "stream-memory": {"paxos": 1},
     "stream-cost": {"paxos": 3, "nats": 3},
@@ -452,6 +453,10 @@ ROWS = [
         lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=round(WORSE * OLD_CRASH_THIN, 2)),
     Row("disk-writes", "MB/s on disks that take 20 ms; paxos.ko has no key", large_megabytes_per_s,
         at_least=round(3.5 * OLD_DISK_MB_PER_S, 2)),
+    *(Row("read-beside", f"Median read beside a follower's writes / alone: {name}, {node}",
+          lambda v, case=f"{client}, {node}": v.ratio(case, f"{case}, alone", "p50_ms"), at_most=1.5)
+      for client, name in (("paxos", "netlink"), ("library", "libpaxos"))
+      for node in ("leader", "follower")),
     Row("disk-reads", "Old slots per second, one reader", lambda v: v("one reader", "per_s")),
     Row("disk-reads", "Total rate of eight readers / one reader",
         lambda v: v.ratio("eight readers", "one reader"), at_least=0.9),

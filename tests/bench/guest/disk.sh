@@ -20,6 +20,40 @@ scenario_disk_writes() {
 	end_wide
 }
 
+# loadgen_on NODE CLIENT OPTION...: replaces the shell.
+loadgen_on() {
+	exec nsenter --net="/run/netns/n$1" loadgen "$2" -a "10.1.0.$1" -D "/tmp/state$1" "${@:3}"
+}
+
+timed_reads() { # client, case, node
+	(loadgen_on "$3" "$1" -R -r 50 -d 64 -n 40 -k "$repetitions") | record "$1, $2"
+}
+
+reads_beside_writes() { # client
+	local writer
+	rm -rf /tmp/state?
+	slow_disks 8000
+	nodes=3 links 800
+	begin 24M
+	(loadgen_on "$other" "$1" -n 5) >/dev/null
+	timed_reads "$1" "leader, alone" "$leader"
+	timed_reads "$1" "follower, alone" "$follower"
+	loadgen_on "$other" "$1" -s 200 -r 150 -d 256 -t 600000 >/dev/null &
+	writer=$!
+	sleep 0.3
+	timed_reads "$1" leader "$leader"
+	timed_reads "$1" follower "$follower"
+	kill $writer
+	wait $writer
+	end
+}
+
+scenario_read_beside() {
+	security=--insecure
+	reads_beside_writes paxos
+	reads_beside_writes library
+}
+
 reader_count=8 reader_slots=4000
 
 sectors_read() { awk '{ print $3 }' /sys/block/nullb0/stat; }
