@@ -221,6 +221,14 @@ static void keep_proposing(struct sim *sim, u32 eighths)
 	}
 }
 
+static void limit_sizes_to(struct node *node, bool limited)
+{
+	u32 i;
+
+	for (i = 0; i < node->sim->nodes; i++)
+		node->sim->network.narrow[i][node->index] = limited;
+}
+
 /*
  * A node restarts while the answer to its barrier is delayed, and values are committed meanwhile.
  * Each incarnation numbers its barriers from 1, so only the session shows that the old answer does
@@ -230,7 +238,7 @@ static void late_barrier(struct sim *sim)
 {
 	/* The leader cannot confirm the barrier, or its answer stays in the network. */
 	bool unconfirmed = sim_below(sim, 2);
-	struct node *node;
+	struct node *node, *other;
 
 	/* With three voters, the request itself would confirm the leader. */
 	incident_resize(sim, unconfirmed ? 4 : 3);
@@ -244,9 +252,16 @@ static void late_barrier(struct sim *sim)
 	keep_proposing(sim, 2);
 	incident_stop(node);
 	incident_start(node);
-	keep_proposing(sim, 10);
+	keep_proposing(sim, 6);
+	/* Otherwise the node would raise the old answer to the last value that it has delivered. */
+	limit_sizes_to(node, true);
+	other = sim->node[sim_one_of(sim, recover_members(sim) & ~id_bit(node->id))];
+	if (node_has_room(other, CALL_VALUE))
+		node_take_call(other, model_call(other, CALL_VALUE, model_new_value(sim, 2048)));
+	keep_proposing(sim, 4);
 	admin_barrier_at(sim, node, 0);
 	keep_proposing(sim, 4);
+	limit_sizes_to(node, false);
 }
 
 /* Propose @count small values at @node, and allow time for a commit. */
