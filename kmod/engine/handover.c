@@ -46,10 +46,13 @@ static void report_writes(struct paxos_group *group)
 {
 	struct paxos_leadership *l = &group->leadership;
 	u64 writes = READ_ONCE(group->stats.now.count[PAXOS_STATS_A_WRITES]);
+	u64 bytes = READ_ONCE(group->stats.now.count[PAXOS_STATS_A_WRITTEN_BYTES]);
 	u64 write_us = READ_ONCE(group->stats.now.write.sum_us);
 
-	paxos_replica_wrote(group->replica, writes - l->writes, write_us - l->write_us);
+	paxos_replica_wrote(group->replica, writes - l->writes, bytes - l->bytes,
+			    write_us - l->write_us);
 	l->writes = writes;
+	l->bytes = bytes;
 	l->write_us = write_us;
 }
 

@@ -13,7 +13,7 @@ struct paxos_group;
 struct paxos_leadership {
 	u8 priority;			/* also read without the lock */
 	bool never;			/* this node must not lead; also read without the lock */
-	u64 writes, write_us;		/* write statistics already reported to the core */
+	u64 writes, bytes, write_us;	/* write statistics already reported to the core */
 	u32 logged;			/* number of the last handover in the kernel log */
 	struct completion may_stop;	/* the core has finished its handover for a stop */
 	struct list_head shutdown;	/* on the reboot notifier's list */

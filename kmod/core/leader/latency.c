@@ -13,15 +13,17 @@
 #include "../state/state.h"
 
 #define PERIOD_US	250000u		/* a period lasts at least this long, and has a sample */
+#define SMALL_BYTES	16384u		/* a disk needs little time to transfer such a write */
 #define SLOW_PERIODS	3u
 #define HOLD_US		30000000ull	/* see extend_slow_hold(); doubles with each strike */
 #define STRIKES_MAX	5u
 #define MOVING_FACTOR	4u		/* see paxos_latency_stalled() */
 
-/* @writes more journal writes have completed, which took the device @total_us together. */
-void paxos_replica_wrote(struct paxos_replica *r, u64 writes, u64 total_us)
+/* @writes more journal writes have completed.  Together they had @bytes, and took @total_us. */
+void paxos_replica_wrote(struct paxos_replica *r, u64 writes, u64 bytes, u64 total_us)
 {
 	r->latency.writes += writes;
+	r->latency.bytes += bytes;
 	r->latency.total_us += total_us;
 }
 
@@ -170,6 +172,15 @@ static void track_peak(struct paxos_replica *r)
 	l->peak_until_us = r->now_us + PAXOS_PHASE_1_WRITES * l->peak_us;
 }
 
+static void record_writes(struct paxos_latency *l, u32 mean_us)
+{
+	u32 small_us = l->write_us - l->transfer_us;
+	bool small = !small_us || l->bytes <= l->writes * SMALL_BYTES;
+
+	l->write_us = mean_us;
+	l->transfer_us = small ? 0 : mean_us - port_min(mean_us, small_us);
+}
+
 /*
  * End the period if it is over.  An idle disk has no new samples, so its last result remains.
  * Faulty links are measured even then.
@@ -187,8 +198,9 @@ void paxos_latency_tick(struct paxos_replica *r)
 	    ((l->write_us || !writes) && r->now_us - l->period_us < PERIOD_US))
 		return;
 	if (writes)
-		l->write_us = total_us / writes ?: 1;
+		record_writes(l, total_us / writes ?: 1);
 	l->writes = 0;
+	l->bytes = 0;
 	l->total_us = 0;
 	l->period_us = r->now_us;
 	evaluate_period(r);

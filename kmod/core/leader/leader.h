@@ -149,9 +149,10 @@ struct paxos_succession {
 
 /* The latency of this node's journal writes, and whether this node counts as slow. */
 struct paxos_latency {
-	u64 writes, total_us;		/* in the current period */
+	u64 writes, bytes, total_us;	/* in the current period */
 	u64 period_us;			/* when that period began */
 	u32 write_us;			/* the mean of the last period; 0: not measured yet */
+	u32 transfer_us;		/* by which it exceeds the last mean of small writes */
 	u64 peak_us, peak_until_us;	/* the longest recent wait for a write, and its expiry */
 	u8 slow_periods;		/* consecutive slow periods, up to SLOW_PERIODS */
 	u64 slow_since_us;		/* the end of the first of them */

@@ -67,7 +67,7 @@ bool paxos_health_quorum(const struct paxos_replica *r)
 	return paxos_is_window_majority(r, in_contact);
 }
 
-static u64 highest_commit(const struct paxos_replica *r)
+u64 paxos_highest_commit(const struct paxos_replica *r)
 {
 	u64 commit = r->commit;
 	unsigned int i;
@@ -92,7 +92,7 @@ void paxos_health_tick(struct paxos_replica *r)
 
 	if (r->now_us < pace->next_us)
 		return;
-	commit = highest_commit(r);
+	commit = paxos_highest_commit(r);
 	for (i = 0; i < PAXOS_PACE_STEPS; i++)
 		pace->commit[i] = knows_pace(r) ? pace->commit[i + 1] : commit;
 	pace->commit[i] = commit;
@@ -108,7 +108,7 @@ void paxos_health_tick(struct paxos_replica *r)
 u64 paxos_health_lag(const struct paxos_replica *r, unsigned int member)
 {
 	u64 has = member == r->self ? r->delivered : r->peer[member].commit;
-	u64 due = knows_pace(r) ? r->pace.commit[0] : highest_commit(r);
+	u64 due = knows_pace(r) ? r->pace.commit[0] : paxos_highest_commit(r);
 
 	return due - port_min(due, has + PAXOS_WINDOW);
 }

@@ -139,46 +139,40 @@ static void a_leader_that_needs_two_windows_wants_a_wide_log(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_pipeline_wants_wide(r));
 }
 
-/* Does a pipeline of @slots pause if C lags by two windows? */
-static bool pauses(struct paxos_replica *r, u32 slots)
+/* The pipeline after a window is delivered in one round trip, while C lags by @slots. */
+static u32 slots_beside_lag(struct paxos_replica *r, u32 slots)
 {
 	u64 delivered = r->delivered;
 
-	r->pipeline = (struct paxos_pipeline) { .slots = slots };
-	r->delivered = 2 * PAXOS_WINDOW;
-	r->peer[B].commit = r->delivered;
-	r->pace = (struct paxos_pace) { .commit = { r->delivered }, .next_us = r->now_us + 1 };
-	paxos_pipeline_tick(r);
+	r->pipeline = (struct paxos_pipeline) {
+		.slots = 4 * PAXOS_WINDOW, .goal = PAXOS_WINDOW, .began_us = r->now_us,
+	};
+	r->delivered = slots;
+	r->peer[B].commit = slots;
+	r->peer[C].commit = 0;
+	deliver_window(r, A, RTT_US);
 	r->delivered = delivered;
-	return r->pipeline.narrow_until_us > r->now_us;
+	return r->pipeline.slots;
 }
 
-static void only_a_healthy_member_that_lags_narrows_the_pipeline(struct kunit *test)
+static void only_a_healthy_member_that_lags_halves_the_pipeline(struct kunit *test)
 {
 	struct paxos_replica *r = leader(test);
 	struct paxos_peer *peer = &r->peer[C];
+	/* One window, and those of a round trip and of one and a half heartbeats. */
+	u32 explained = (2 + 3 * paxos_heartbeat_us(r) / 2 / RTT_US) * PAXOS_WINDOW;
 
-	KUNIT_EXPECT_TRUE(test, pauses(r, PAXOS_PIPELINE_MIN + 1));
-	KUNIT_EXPECT_FALSE(test, pauses(r, PAXOS_PIPELINE_MIN));
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, explained), 4 * PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, explained + 1), 2 * PAXOS_WINDOW);
+	KUNIT_EXPECT_FALSE(test, paxos_pipeline_wants_wide(r));
 	peer->summary.impairment = PAXOS_REASON_DISK_HUNG;
-	KUNIT_EXPECT_FALSE(test, pauses(r, PAXOS_WIDE_WINDOW));
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, 2 * explained), 4 * PAXOS_WINDOW);
 	peer->summary.impairment = 0;
 	peer->forgotten = true;
-	KUNIT_EXPECT_FALSE(test, pauses(r, PAXOS_WIDE_WINDOW));
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, 2 * explained), 4 * PAXOS_WINDOW);
 	peer->forgotten = false;
 	peer->heard_us = 0;
-	KUNIT_EXPECT_FALSE(test, pauses(r, PAXOS_WIDE_WINDOW));
-}
-
-static void the_pipeline_grows_again_when_its_pause_ends(struct kunit *test)
-{
-	struct paxos_replica *r = leader(test);
-
-	r->pipeline.narrow_until_us = r->now_us + 2 * RTT_US;
-	deliver_window(r, A, RTT_US);
-	KUNIT_EXPECT_EQ(test, r->pipeline.slots, 0);
-	deliver_window(r, A, RTT_US);
-	KUNIT_EXPECT_EQ(test, r->pipeline.slots, 4 * PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, 2 * explained), 4 * PAXOS_WINDOW);
 }
 
 static struct kunit_case cases[] = {
@@ -188,8 +182,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_pipeline_holds_four_rounds_at_the_latest_rate),
 	KUNIT_CASE(a_leader_discards_a_measurement_under_half_a_round_trip),
 	KUNIT_CASE(a_leader_that_needs_two_windows_wants_a_wide_log),
-	KUNIT_CASE(only_a_healthy_member_that_lags_narrows_the_pipeline),
-	KUNIT_CASE(the_pipeline_grows_again_when_its_pause_ends),
+	KUNIT_CASE(only_a_healthy_member_that_lags_halves_the_pipeline),
 	{}
 };
 
