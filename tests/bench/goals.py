@@ -455,7 +455,8 @@ ROWS = [
         at_least=round(3.5 * OLD_DISK_MB_PER_S, 2)),
     *(Row("read-beside", f"Median read beside a follower's writes / alone: {name}, {node}",
           lambda v, case=f"{client}, {node}": v.ratio(case, f"{case}, alone", "p50_ms"), at_most=1.5)
-      for client, name in (("paxos", "netlink"), ("library", "libpaxos"))
+      for client, name in (("paxos", "netlink"), ("kernel", "kernel API"), ("library", "libpaxos"),
+                           ("redis", "Redis"))
       for node in ("leader", "follower")),
     Row("disk-reads", "Old slots per second, one reader", lambda v: v("one reader", "per_s")),
     Row("disk-reads", "Total rate of eight readers / one reader",

@@ -20,7 +20,8 @@ def sample_of(record: dict) -> Sample:
     if "latency_us" in result:          # paxosctl bench
         sample = {"each_us": 1e6 / result["throughput"], "p50_us": result["latency_us"]["p50"]}
     elif "each_ns" in result:           # paxos_bench.ko, probe and raft
-        sample = {"each_us": result["each_ns"] / 1e3, "p50_us": result["p50_ns"] / 1e3}
+        sample = {"each_us": result["each_ns"] / 1e3, "p50_us": result["p50_ns"] / 1e3,
+                  "p50_ms": result["p50_ns"] / 1e6}
     else:
         sample = dict(result)
     if result.get("per_s"):

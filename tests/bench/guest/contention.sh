@@ -11,7 +11,7 @@ twelve_streams=(2 2 2 3 3 3 4 4 4 5 5 5)
 
 begin_saturated() { # small|large voters [hosts]
 	local options=$options
-	[ "$1" = large ] || options+=" --retain 20000"
+	[ "$1" = large ] || options+=" --retain 60000"
 	disks=/dev/nullb
 	begin_contended "$@"
 }
@@ -19,6 +19,8 @@ begin_saturated() { # small|large voters [hosts]
 # "first_host" is the share of the first three streams.
 record_shares() { # case seconds
 	watch_streams "$2"
+	# Or else "retain" could remove the window's lines before they are read.
+	kill -STOP "${producers[@]}"
 	window_lines "${!producers[@]}" | awk -v slots="${window[1]}" -v us="${window[2]}" '{
 		least = $2
 		for (i = 2; i <= NF; i++) {
@@ -29,6 +31,8 @@ record_shares() { # case seconds
 		printf "{\"per_s\":%d,\"wasted_percent\":%f,\"least\":%d,\"most\":%d,\"first_host\":%f}\n",
 			sum * 1e6 / us, 100 * $1 / slots, least, most, ($2 + $3 + $4) / sum
 	}' | record "$1"
+	kill -CONT "${producers[@]}"
+	sleep 0.2
 }
 
 record_wait() { # case command...

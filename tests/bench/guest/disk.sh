@@ -26,32 +26,44 @@ loadgen_on() {
 }
 
 timed_reads() { # client, case, node
-	(loadgen_on "$3" "$1" -R -r 50 -d 64 -n 40 -k "$repetitions") | record "$1, $2"
+	if [ "$1" = kernel ]; then
+		repeat in_kernel "$3" barriers 40 50
+	else
+		(loadgen_on "$3" "$1" -R -r 50 -d 64 -n 40 -k "$repetitions")
+	fi | record "$1, $2"
 }
 
-reads_beside_writes() { # client
+reads_beside_writes() { # reading client, writing client
 	local writer
 	rm -rf /tmp/state?
 	slow_disks 8000
 	nodes=3 links 800
 	begin 24M
-	(loadgen_on "$other" "$1" -n 5) >/dev/null
+	if [ "$1" = redis ]; then
+		serve_all >/dev/null
+		comes_true 60 is OK rc "$other" set key value >&2
+	fi
+	(loadgen_on "$other" "$2" -n 5) >/dev/null
 	timed_reads "$1" "leader, alone" "$leader"
 	timed_reads "$1" "follower, alone" "$follower"
-	loadgen_on "$other" "$1" -s 200 -r 150 -d 256 -t 600000 >/dev/null &
+	loadgen_on "$other" "$2" -s 200 -r 150 -d 256 -t 600000 >/dev/null &
 	writer=$!
 	sleep 0.3
 	timed_reads "$1" leader "$leader"
 	timed_reads "$1" follower "$follower"
 	kill $writer
 	wait $writer
+	[ "$1" != redis ] || kill_servers >&2
 	end
 }
 
 scenario_read_beside() {
 	security=--insecure
-	reads_beside_writes paxos
-	reads_beside_writes library
+	reads_beside_writes paxos paxos
+	reads_beside_writes kernel paxos
+	reads_beside_writes library library
+	use_redis
+	reads_beside_writes redis redis
 }
 
 reader_count=8 reader_slots=4000

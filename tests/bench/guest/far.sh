@@ -90,16 +90,21 @@ far_redis() { # leader|follower
 	rm -rf /tmp/redis?
 	serve_all >/dev/null
 	comes_true 60 is OK rc "${!1}" set key value >&2
-	far_load "$1" "${!1}" redis -s 5000 -d 2304
+	far_load "$1" "${!1}" pipeline -s 5000 -d 2304
 	kill_servers >&2
 	end_wide
 }
 
-scenario_far_redis() {
-	# Only here, because it replaces functions of other scenarios.
+# Not for all scenarios, because it replaces some of their functions.
+use_redis() {
 	# shellcheck disable=SC1091 # checked separately
 	. ./redis/redis-lib.sh
 	keep=1000000
+	rm -rf /tmp/redis?
+}
+
+scenario_far_redis() {
+	use_redis
 	ulimit -n 8192
 	far_redis leader
 	far_redis follower

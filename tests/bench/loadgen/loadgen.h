@@ -40,7 +40,7 @@ struct client {
 };
 
 extern const struct client paxos_client, library_client, blocking_client, redis_client,
-	etcd_client;
+	pipeline_client, etcd_client;
 
 int connect_tcp(const char *address, uint16_t port);
 void flush(struct connection *connection);

@@ -24,7 +24,8 @@
 
 static const char usage[] =
 	"loadgen CLIENT [OPTION]...\n"
-	"  CLIENT      paxos (netlink), library (event loop), blocking (paxos_wait), redis or etcd\n"
+	"  CLIENT      paxos (netlink), library (event loop), blocking (paxos_wait), redis,\n"
+	"              pipeline (the Redis module's pipeline port) or etcd\n"
 	"  -a ADDRESS  of etcd or Redis (127.0.0.1)\n"
 	"  -P PORT     of etcd (2379)\n"
 	"  -g GROUP    for netlink (kv)\n"
@@ -349,6 +350,8 @@ int main(int argc, char **argv)
 		client = &blocking_client;
 	else if (optind == argc - 1 && !strcmp(argv[optind], "redis"))
 		client = &redis_client;
+	else if (optind == argc - 1 && !strcmp(argv[optind], "pipeline"))
+		client = &pipeline_client;
 	else if (optind == argc - 1 && !strcmp(argv[optind], "etcd"))
 		client = &etcd_client;
 	else

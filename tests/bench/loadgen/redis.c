@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The load generator's client of the Redis module: SET on the pipeline port.  The port commits one
- * batch of each connection at a time, so a deep load needs many connections.  Each carries a
- * pipeline of PIPELINE commands, and the depth must be a multiple of that.
+ * The load generator's clients of the Redis module, which send SET or GET.  A server runs one
+ * command of each connection at a time, and the pipeline port one batch, so a deep load needs many
+ * connections.  On that port each carries PIPELINE commands, and the depth must be a multiple.
  */
 #include <errno.h>
 #include <string.h>
@@ -11,7 +11,8 @@
 
 #include "loadgen.h"
 
-#define PORT 6380
+#define PORT 6379
+#define PIPELINE_PORT 6380
 #define PIPELINE 3
 #define LINKS_MAX 2048
 #define EVENTS_MAX 64
@@ -24,19 +25,27 @@ struct link {
 };
 
 static struct link links[LINKS_MAX], *idle[LINKS_MAX];
-static unsigned int link_count, idle_count;
+static unsigned int link_count, idle_count, port = PORT, commands = 1;
 static char pipeline[PIPELINE * (VALUE_MAX + 64)];
 static size_t pipeline_size;
 
 static void redis_open(struct connection *connection)
 {
-	for (int i = 0; i < PIPELINE; i++)
-		pipeline_size += sprintf(pipeline + pipeline_size,
+	for (unsigned int i = 0; i < commands; i++)
+		pipeline_size += sprintf(pipeline + pipeline_size, connection->reads ?
+					 "*2\r\n$3\r\nGET\r\n$3\r\nnil\r\n" :
 					 "*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$%u\r\n%.*s\r\n",
 					 connection->size, connection->size, connection->value);
 	connection->fd = epoll_create1(0);
 	if (connection->fd < 0)
 		die("epoll_create1");
+}
+
+static void pipeline_open(struct connection *connection)
+{
+	port = PIPELINE_PORT;
+	commands = PIPELINE;
+	redis_open(connection);
 }
 
 static struct link *add_link(struct connection *connection)
@@ -47,7 +56,7 @@ static struct link *add_link(struct connection *connection)
 	errno = E2BIG;
 	if (link_count++ == LINKS_MAX)
 		die("too many connections");
-	link->fd = connect_tcp(connection->address, PORT);
+	link->fd = connect_tcp(connection->address, port);
 	if (epoll_ctl(connection->fd, EPOLL_CTL_ADD, link->fd, &event))
 		die("epoll_ctl");
 	return link;
@@ -58,11 +67,11 @@ static bool redis_request(struct connection *connection, uint32_t id)
 {
 	struct link *link;
 
-	if ((id + 1) % PIPELINE)
+	if ((id + 1) % commands)
 		return true;
 	link = idle_count ? idle[--idle_count] : add_link(connection);
 	link->end = id + 1;
-	link->next = link->end - PIPELINE;
+	link->next = link->end - commands;
 	if (write(link->fd, pipeline, pipeline_size) != (ssize_t)pipeline_size)
 		die("write");
 	return true;
@@ -70,7 +79,7 @@ static bool redis_request(struct connection *connection, uint32_t id)
 
 static enum outcome outcome_of(const char *line, const char *end)
 {
-	if (*line == '+')
+	if (*line != '-')
 		return SUCCEEDED;
 	fprintf(stderr, "loadgen: %.*s\n", (int)(end - line), line);
 	return FAILED;
@@ -105,3 +114,4 @@ static void redis_receive(struct connection *connection)
 }
 
 const struct client redis_client = { redis_open, redis_request, redis_receive, false };
+const struct client pipeline_client = { pipeline_open, redis_request, redis_receive, false };

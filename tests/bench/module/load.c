@@ -5,13 +5,17 @@
  *
  *	echo 64 64 200 >/sys/module/paxos_bench/parameters/load
  *	cat /sys/module/paxos_bench/parameters/load
+ *
+ * The parameter "barriers" takes a number of barriers, and how many of them begin in a second.
  */
 #include <linux/completion.h>
+#include <linux/delay.h>
 #include <linux/ktime.h>
 #include <linux/mm.h>
 #include <linux/module.h>
 #include <linux/nsproxy.h>
 #include <linux/paxos.h>
+#include <linux/random.h>
 #include <linux/sched.h>
 #include <linux/spinlock.h>
 
@@ -155,6 +159,41 @@ static int run_load(const char *text, const struct kernel_param *param)
 	return err;
 }
 
+/* The pauses are random, so that the barriers meet all phases of other callers' writes. */
+static int time_barriers(struct paxos_group *group, struct spread *spread, unsigned int rate)
+{
+	u64 start = ktime_get_ns(), began, slot;
+	int err;
+
+	while (spread->count < spread->max) {
+		fsleep(get_random_u32() % (2 * USEC_PER_SEC / rate));
+		began = ktime_get_ns();
+		err = paxos_barrier(group, 0, &slot);
+		if (err)
+			return err;
+		spread_add(spread, ktime_get_ns() - began);
+	}
+	return spread_json(spread, ktime_get_ns() - start, load_json, sizeof(load_json));
+}
+
+static int run_barriers(const char *text, const struct kernel_param *param)
+{
+	struct paxos_group *group;
+	unsigned int count, rate;
+	struct spread spread;
+	int err;
+
+	if (sscanf(text, "%u %u", &count, &rate) != 2 || !rate || rate > USEC_PER_SEC)
+		return -EINVAL;
+	group = paxos_group_get(current->nsproxy->net_ns, "kv");
+	if (!group)
+		return -ENOENT;
+	err = spread_init(&spread, count) ?: time_barriers(group, &spread, rate);
+	spread_free(&spread);
+	paxos_group_put(group);
+	return err;
+}
+
 static int tell_load(char *buffer, const struct kernel_param *param)
 {
 	return sysfs_emit(buffer, "%s\n", load_json);
@@ -162,3 +201,6 @@ static int tell_load(char *buffer, const struct kernel_param *param)
 
 static const struct kernel_param_ops load_ops = { .set = run_load, .get = tell_load };
 module_param_cb(load, &load_ops, NULL, 0600);
+
+static const struct kernel_param_ops barriers_ops = { .set = run_barriers, .get = tell_load };
+module_param_cb(barriers, &barriers_ops, NULL, 0600);
