@@ -20,6 +20,8 @@ part release health 110 - "PAXOS.HEALTH, Sentinel discovery and paxosctl agree t
 part release defaults 85 - "A link failure repeats no write, no second port opens, and a lone server expires keys." \
 	redis_selftests full 1800 "redis-defaults redis-lone" --virtual-time --file /usr/sbin/nft:/bin/nft \
 	--file userspace/redis/paxos.conf:/ --file userspace/redis/build/wrongclock.so:/
+part release libraries 300 - "Client libraries with their default settings repeat no write in an outage." \
+	redis_libraries
 part release faults 250 - "Redis under load, with a journal that fills, a partition and kills." \
 	redis_selftests "$(sized full long)" 7200 "redis-faults teardown"
 part release powercuts 360 - "Power cuts, and a restore after the loss of all disks." redis_power_cuts
@@ -45,6 +47,16 @@ part bench throughput 1000 - "Throughput, and the cost of divergence checks." re
 redis_selftests() { # scale, timeout, selftest files, guest's options...
 	# shellcheck disable=SC2046 # several words
 	selftests stock "$@" $(tests/redis/guest/redis-files)
+}
+
+# REDIS_PY may name a directory with a newer redis-py.
+redis_libraries() {
+	local package work=$PWD/userspace/redis/build/libraries
+	package=${REDIS_PY:-$(tests/redis/lib/server.sh redis-py-newest)} ||
+		{ [ $? = 77 ] && echo "ok - redis-py # SKIP it cannot be installed on this machine"; return; }
+	rm -rf "$work"
+	# shellcheck disable=SC2046 # several words
+	redis_selftests full 1800 redis-libraries --virtual-time $(tests/redis/guest/library-files "$work" "$package")
 }
 
 redis_throughput() { tests/redis/system/speed && tests/redis/system/speed --checks; }

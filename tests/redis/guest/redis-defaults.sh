@@ -28,8 +28,8 @@ counts_once() { # leader seconds
 }
 
 keeps_newer_value() { # leader seconds
-	link_fails "$@" && is +OK resend 'SET key old' 2 1 && is OK rc 1 set key new && wait && sleep 6 &&
-		is new rc 1 get key
+	link_fails "$@" && resend 'SET key old' 2 1 | grep -E '^(\+OK|-UNKNOWN)' && is OK rc 1 set key new &&
+		wait && sleep 6 && is new rc 1 get key
 }
 
 begin_redis "a link fails"

@@ -6,10 +6,12 @@
 #	server.sh redis		the installed Redis
 #	server.sh conf		only the redis.conf of Debian's package redis-server
 #	server.sh redis-py	only the tests of the installed python3-redis
+#	server.sh redis-py-newest
+#				only the newest redis-py, for PYTHONPATH
 #	server.sh redis-trixie, valkey-trixie
 #				Debian 13's servers, from a chroot (tests/lab/chroot.sh)
 #	server.sh redis-newest, valkey-newest
-#				the newest supported servers, without tests
+#				the newest servers of conda-forge, without tests
 #	server.sh redis-7.2.N	that release, without tests
 #
 # The directory contains `runtest` and `tests` from the source package, and runnable programs in `src`.
@@ -79,11 +81,19 @@ make_of() { # final release package chroot
 	done
 }
 
+from_conda() { # package=version, micromamba's options...
+	command -v micromamba >/dev/null || { say "install micromamba, to get $1 from conda-forge"; exit 77; }
+	micromamba create -q -y -p "$work/out/conda" -c conda-forge "$@" >&2 || die "cannot install $1"
+}
+
+make_newest_py() { # final version
+	from_conda "redis-py=$2" --no-deps
+	mv "$(find "$work/out/conda" -path '*/site-packages/redis')" "$work/out"
+}
+
 # The programs find their libraries by their own path, and the tests copy the server.
 make_newest() { # final product version
-	command -v micromamba >/dev/null || { say "install micromamba, to get $2 $3 from conda-forge"; exit 77; }
-	micromamba create -q -y -p "$work/out/conda" -c conda-forge "$2-server=$3" >&2 ||
-		die "cannot install $2 $3"
+	from_conda "$2-server=$3"
 	mkdir "$work/out/src"
 	printf '#!/bin/sh\nexec %s "$@"\n' "$1/conda/bin/$2-server" >"$work/out/src/$2-server"
 	chmod 755 "$work/out/src/$2-server"
@@ -96,6 +106,8 @@ redis)
 redis-py)
 	version=$(dpkg-query -W -f '${Version}' python3-redis) || die "run tests/lab/install.sh ci"
 	cached "redis-py-$version" make_redis_py ;;
+redis-py-newest)
+	cached redis-py-conda-7.4.0 make_newest_py 7.4.0 ;;
 conf)
 	cached redis-conf make_conf ;;
 redis-trixie | valkey-trixie)

@@ -9,12 +9,14 @@
 
 #include "../failover/disconnect.h"
 #include "../log/run.h"
+#include "../log/turn.h"
 #include "../server/host.h"
 #include "../server/call.h"
 #include "client.h"
 #include "consumers.h"
 #include "input.h"
 #include "memory.h"
+#include "overdue.h"
 #include "session.h"
 #include "tracking.h"
 #include "transaction.h"
@@ -24,7 +26,8 @@ enum kind {
 	ANSWER_REPLY,
 	ANSWER_ARRAY,
 	ANSWER_NULL_ARRAY,
-	ANSWER_ERROR,
+	ANSWER_ERROR,		/* nothing was changed */
+	ANSWER_UNKNOWN,
 };
 
 struct answer {
@@ -48,22 +51,31 @@ void client_open(void)
 	tracking_open();
 }
 
+static bool has_no_result(const struct answer *answer)
+{
+	return answer && (answer->kind == ANSWER_ERROR || answer->kind == ANSWER_NULL_ARRAY);
+}
+
 static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct answer *answer = redis.blocked_data(ctx);
 	struct session *session = session_find(ctx);
 
 	if (session) {
+		if (session->follows_write || (session->writing && !has_no_result(answer)))
+			session->wrote_turn = turn_number;
+		session->follows_write = false;
 		session->writing = false;
 		session->closing = false;
 	}
 	input_resume(redis.client_id(ctx));
 	if (!answer)
 		return redis.answer_reply(ctx, reply_ok);
-	if (answer->kind == ANSWER_ERROR || answer->kind == ANSWER_NULL_ARRAY)
+	if (has_no_result(answer) || answer->kind == ANSWER_UNKNOWN)
 		redis.select_db(ctx, answer->database);
 	switch (answer->kind) {
 	case ANSWER_ERROR:
+	case ANSWER_UNKNOWN:
 		return redis.answer_error(ctx, answer->error);
 	case ANSWER_NULL_ARRAY:
 		return redis.answer_null_array(ctx);
@@ -97,10 +109,13 @@ static void free_answer(struct redis_ctx *ctx, void *data)
 
 struct client *client_block(struct redis_ctx *ctx)
 {
+	struct session *session = session_make(ctx);
+	/* Replies are sent at the end of an iteration, so the client has not seen that one yet. */
+	bool follows_write = session->wrote_turn == turn_number;
 	struct redis_blocked *blocked;
 	struct client *client;
 
-	if (disconnect_if_stale(ctx))
+	if (disconnect_if_stale(ctx, !follows_write))
 		return NULL;
 	blocked = redis.block_client(ctx, write_answer, NULL, free_answer, 0);
 	if (!blocked) {
@@ -108,7 +123,7 @@ struct client *client_block(struct redis_ctx *ctx)
 				   "ERR this server cannot run other commands on a subscribed connection: use another connection");
 		return NULL;
 	}
-	session_make(ctx);
+	session->follows_write = follows_write;
 	input_suspend(ctx);
 	client = must(calloc(1, sizeof(*client)));
 	client->id = redis.client_id(ctx);
@@ -118,9 +133,10 @@ struct client *client_block(struct redis_ctx *ctx)
 	return client;
 }
 
-static bool has_no_result(const struct answer *answer)
+/* A client may repeat its whole pipeline after a close.  Workers rely on one to fail over. */
+static bool is_in_pipeline(const struct session *session)
 {
-	return answer && (answer->kind == ANSWER_ERROR || answer->kind == ANSWER_NULL_ARRAY);
+	return session->follows_write && !waiting_has(session->id);
 }
 
 /* @answer NULL: OK, as most often.  Redis calls for that, and has nothing to free. */
@@ -133,15 +149,19 @@ static void wake(struct client *client, struct answer *answer)
 		return;
 	}
 	if (client_is_closing(client)) {
-		if (has_no_result(answer))
-			redis.close_client(NULL, client->id);
-		else
+		if (!has_no_result(answer))
 			disconnect_spare_stale();
+		else if (!is_in_pipeline(session_of(client->id)))
+			redis.close_client(NULL, client->id);
 	}
+	overdue_forget(client);
 	consumers_done(client);
 	waiting_end(client->waiter);
 	transaction_free(client->exec);
-	redis.unblock_client(client->blocked, answer);
+	if (client->blocked)
+		redis.unblock_client(client->blocked, answer);
+	else if (answer)
+		free_answer(NULL, answer);
 	free(client);
 }
 
@@ -184,23 +204,50 @@ void client_answer_null_array(struct client *client)
 }
 
 /* Valkey gives a module malloc() and free() of its own, but not libc's strdup(). */
-void client_refuse(struct client *client, const char *text)
+static char *copy_text(const char *text)
 {
 	size_t size = strlen(text) + 1;
-	char *copy = memcpy(must(malloc(size)), text, size);
 
-	give(client, (struct answer){ .kind = ANSWER_ERROR, .error = copy });
+	return memcpy(must(malloc(size)), text, size);
 }
 
-void client_close(struct client *client)
+void client_refuse(struct client *client, const char *text)
 {
-	if (!client)
-		return;
+	give(client, (struct answer){ .kind = ANSWER_ERROR, .error = copy_text(text) });
+}
+
+void client_abandon(struct client *client, const char *why)
+{
+	struct answer *answer = must(malloc(sizeof(*answer)));
+
+	*answer = (struct answer){
+		.kind = ANSWER_UNKNOWN,
+		.error = copy_text(formatted(CLIENT_UNKNOWN
+					     " this write may or may not take effect: %s", why)),
+		.database = client->database,
+	};
 	if (client->consuming)
 		consumers_note_hangup();
-	if (client->blocked)
+	overdue_forget(client);
+	redis.unblock_client(client->blocked, answer);
+	client->blocked = NULL;
+	client->id = 0;
+	client->gone = true;
+}
+
+/*
+ * Libraries send a command again after a close, but not after this error.  A blocking command is
+ * meant to be repeated, and its worker may exit at an error.
+ */
+void client_refuse_unknown(struct client *client, const char *why)
+{
+	if (client && client->waiter) {
+		consumers_note_hangup();
 		redis.close_client(NULL, client->id);
-	client_refuse(client, "TRYAGAIN the outcome of this command is unknown");
+	} else if (client && client->blocked) {
+		client_abandon(client, why);
+	}
+	client_refuse(client, CLIENT_UNKNOWN " this write may or may not take effect");
 }
 
 void client_set_writing(const struct client *client, bool writing)
@@ -215,7 +262,7 @@ bool client_postpone_close(uint64_t id)
 {
 	struct session *session = session_of(id);
 
-	if (!session || !session->writing || input_has_ended(id))
+	if (!session || !(session->writing || is_in_pipeline(session)) || input_has_ended(id))
 		return false;
 	session->closing = true;
 	return true;

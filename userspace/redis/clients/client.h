@@ -2,7 +2,12 @@
 #ifndef PAXOS_REDIS_CLIENT_H
 #define PAXOS_REDIS_CLIENT_H
 
+#include <sys/queue.h>
+
 #include "../server/api.h"
+
+/* Begins the error of a write that may or may not take effect. */
+#define CLIENT_UNKNOWN "UNKNOWN"
 
 /*
  * A client of this host that waits for an answer.  Exactly one of the calls below ends that, and
@@ -15,7 +20,9 @@ struct client {
 	bool resp3;
 	bool tracked;		/* see tracking_is_deferred() */
 	bool consuming;		/* consumers.c has proposed its operation */
-	bool gone;		/* its connection has ended during a blocking command */
+	bool gone;		/* abandoned, or disconnected during a blocking command */
+	int64_t arrived_ms;	/* nonzero while it is on the list of overdue.c */
+	TAILQ_ENTRY(client) watched;
 	struct waiter *waiter;	/* of waiting.c, if its command may wait */
 	struct exec *exec;	/* of transaction.c, for EXEC or a batch */
 	/* For the module's own operations: is called instead, and nothing is freed. */
@@ -33,12 +40,15 @@ void client_answer_array(struct client *client, struct redis_reply **replies, un
 void client_answer_ok(struct client *client);
 void client_answer_null_array(struct client *client);
 void client_refuse(struct client *client, const char *text);
-/* Nobody knows what became of its command: better no answer than a wrong one. */
-void client_close(struct client *client);
+/* Its write may or may not take effect. */
+void client_refuse_unknown(struct client *client, const char *why);
+
+/* Sends that error now, although the operation goes on.  @client stays valid until that ends. */
+void client_abandon(struct client *client, const char *why);
 
 /* Records whether @client has an operation that may take effect.  Its reply ends that. */
 void client_set_writing(const struct client *client, bool writing);
-/* True if the connection @id is writing.  It is then closed only if the write has no result. */
+/* True if closing the connection @id now could make its client repeat a write. */
 bool client_postpone_close(uint64_t id);
 bool client_is_closing(const struct client *client);
 

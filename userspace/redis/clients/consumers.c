@@ -13,9 +13,11 @@
 
 #include "../failover/health.h"
 #include "../log/write.h"
+#include "../server/call.h"
 #include "../server/host.h"
 #include "consumers.h"
 #include "input.h"
+#include "overdue.h"
 #include "waiting.h"
 
 struct held {
@@ -80,6 +82,7 @@ static void hold(struct client *client, struct bytes *operation)
 	*held = (struct held){ .client = client, .operation = *operation };
 	*operation = (struct bytes){ 0 };
 	append(held);
+	overdue_watch(client);
 	/* A blocking command ends with its connection, so the server must notice that. */
 	if (client->waiter)
 		input_resume(client->id);
@@ -109,7 +112,7 @@ void consumers_done(struct client *client)
  * A blocking command stays until failover/disconnect.c closes its connection.  Any other command
  * must run even after the end of its stream, so it cannot stay during an outage.
  */
-static bool release(struct held *held, bool holding)
+static bool release(struct held *held, bool holding, const char *refusal)
 {
 	struct client *client = held->client;
 
@@ -117,8 +120,8 @@ static bool release(struct held *held, bool holding)
 		client_answer_null_array(client);
 	else if (!holding)
 		propose(client, &held->operation);
-	else if (!client->waiter && health_prefers_others())
-		client_refuse(client, "TRYAGAIN nothing was changed: this host is unhealthy");
+	else if (!client->waiter && refusal)
+		client_refuse(client, formatted("TRYAGAIN nothing was changed: %s", refusal));
 	else
 		return false;
 	bytes_free(&held->operation);
@@ -126,16 +129,28 @@ static bool release(struct held *held, bool holding)
 	return true;
 }
 
-void consumers_flush(void)
+static void release_all(bool holding, const char *refusal)
 {
 	struct held *held = consumers.first, *next;
-	bool holding = is_holding();
 
 	consumers.first = NULL;
 	consumers.end = &consumers.first;
 	for (; held; held = next) {
 		next = held->next;
-		if (!release(held, holding))
+		if (!release(held, holding, refusal))
 			append(held);
 	}
+}
+
+void consumers_refuse_held(const char *why)
+{
+	release_all(true, why);
+}
+
+void consumers_flush(void)
+{
+	bool holding = is_holding();
+
+	if (consumers.first)
+		release_all(holding, health_prefers_others() ? "this host is unhealthy" : NULL);
 }

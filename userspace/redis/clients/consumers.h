@@ -10,6 +10,8 @@
 void consumers_submit(struct client *client, struct bytes *operation, bool consumes);
 /* The client's operation has been applied, or has failed. */
 void consumers_done(struct client *client);
+/* Refuses the operations that are held back, except those of blocking commands. */
+void consumers_refuse_held(const char *why);
 /* A connection has ended while its request was waiting for the log.  For any thread. */
 void consumers_note_hangup(void);
 /* Proposes or refuses the held operations: at the end of each event-loop iteration. */

@@ -215,10 +215,15 @@ static void ask(struct link *link)
 	bytes_free(&words);
 }
 
-/* The first element of the reply to PAXOS.PIPE.  An error means that no command has run. */
+static bool begins(const char *at, size_t size, const char *text)
+{
+	return size >= strlen(text) && !memcmp(at, text, strlen(text));
+}
+
+/* The first element of the reply to PAXOS.PIPE.  After any other error, no command has run. */
 static void take_batch_head(struct link *link, const char *at, size_t size)
 {
-	if (*at == '-' && size > 9 && !memcmp(at, "-TRYAGAIN", 9)) {
+	if (begins(at, size, "-TRYAGAIN") || begins(at, size, "-" CLIENT_UNKNOWN)) {
 		for (int i = 0; i < link->joined; i++)
 			put(&link->client.out, at, size);
 	} else if (*at == '-') {

@@ -149,6 +149,4 @@ void queued_run(struct client *client, const struct queued *queued, struct reade
 	}
 	if (replies.at)
 		client_answer_array(client, replies.at, replies.count);
-	else
-		client_close(client);
 }

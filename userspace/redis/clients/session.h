@@ -27,7 +27,10 @@ struct session {
 	bool tracks;		/* it has sent CLIENT TRACKING */
 	bool caches;		/* its last command was CLIENT CACHING YES */
 	bool follows_master;	/* it has subscribed to +switch-master */
+	bool watches_sentinel;	/* or to node-redis's pattern for it */
 	bool writing, closing;	/* see client_postpone_close() */
+	bool follows_write;	/* its command is in one pipeline with an earlier write */
+	uint64_t wrote_turn;	/* when that write, or a later command of it, was answered */
 
 	/* Between MULTI and EXEC. */
 	bool open;

@@ -205,7 +205,8 @@ static void attempt(struct client *client)
 	struct exec *exec = client ? client->exec : NULL;
 	struct bytes operation = { 0 };
 
-	if (!exec || watches_changed(exec->watches) || exec->attempts++ == ATTEMPTS_MAX) {
+	if (!exec || client->gone || watches_changed(exec->watches) ||
+	    exec->attempts++ == ATTEMPTS_MAX) {
 		client_answer_null_array(client);
 		return;
 	}

@@ -29,7 +29,7 @@
 #define SLACK_MS 250		/* for the difference of two clocks plus the delay of a message */
 #define DRIFT 10000		/* steady clocks differ by at most one part in this many */
 #define PATIENCE_MS 2000	/* with a quorum, until requests stop waiting for a first answer */
-#define UNSENT_MS (2 * LOG_TIMEOUT_MS)	/* for which an operation may wait for its timestamp */
+#define UNSENT_MS 10000		/* for which an operation may wait for its timestamp */
 
 enum kind { KIND_QUESTION, KIND_RETURN_QUESTION, KIND_ANSWER };
 

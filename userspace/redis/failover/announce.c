@@ -57,6 +57,14 @@ static void on_subscribe(struct redis_filter *filter)
 		session_make_for(id)->follows_master = true;
 }
 
+static void on_psubscribe(struct redis_filter *filter)
+{
+	uint64_t id = caller_of(filter);
+
+	if (id && filter_contains(filter, 1, "switch-master"))
+		session_make_for(id)->watches_sentinel = true;
+}
+
 /*
  * All subscribers get the same message.  One that needs another address, for example that of the
  * TLS port, is disconnected instead, and asks again.  Pattern subscribers ask after any message.
@@ -123,5 +131,6 @@ void announce_open(const char *service)
 {
 	announcer.service = service;
 	command_named("subscribe")->seen = on_subscribe;
+	command_named("psubscribe")->seen = on_psubscribe;
 	peers_listen(MAGIC, on_heartbeat);
 }

@@ -4,11 +4,12 @@
  * reply.  Connections that use only local commands, such as an administrator's, are never closed.
  *
  * Many libraries also send an unanswered command again, and a proposal cannot be withdrawn.  So a
- * connection stays open until its write has been applied or has timed out.
+ * connection is closed only while nothing that its client would repeat can take effect.
  */
 #include <string.h>
 
 #include "../clients/input.h"
+#include "../clients/session.h"
 #include "../clients/waiting.h"
 #include "../log/write.h"
 #include "../migrate/export.h"
@@ -36,15 +37,33 @@ static bool is_listener(const struct connection *connection)
 	       (waiting_has(connection->id) || strncmp(connection->command, "paxos", 5));
 }
 
-static void close_listener(const struct connection *connection, void *user)
+static void close_listener(const struct connection *connection, void *writes)
 {
+	const struct session *session = session_of(connection->id);
+
+	if (*(bool *)writes && session && (session->follows_master || session->watches_sentinel))
+		return;
 	if (is_listener(connection))
 		disconnect(connection->id);
 }
 
+static void find_stale_write(const struct connection *connection, void *writes)
+{
+	const struct session *session = session_of(connection->id);
+
+	*(bool *)writes |= connection->id <= outage.last_stale && session && session->writing;
+}
+
+/*
+ * A client that loses its Sentinel finds another master, and closes its connections to this host
+ * itself.  It therefore keeps this Sentinel until none of those can have a write.
+ */
 void disconnect_listeners(void)
 {
-	connections_visit(0, close_listener, NULL);
+	bool writes = !outage.last_stale || outage.spared;
+
+	connections_visit(0, find_stale_write, &writes);
+	connections_visit(0, close_listener, &writes);
 }
 
 static void mark_stale(const struct connection *connection, void *user)
@@ -77,13 +96,14 @@ void disconnect_end(void)
 	outage.last_stale = 0;
 }
 
-bool disconnect_if_stale(struct redis_ctx *ctx)
+bool disconnect_if_stale(struct redis_ctx *ctx, bool may_close)
 {
 	if (!outage.last_stale || outage.spared || redis.client_id(ctx) > outage.last_stale)
 		return false;
 	redis.answer_error(ctx,
 			   "TRYAGAIN nothing was changed: this host is down; connect to another");
 	/* Redis sends the current client its reply first. */
-	redis.close_client(NULL, redis.client_id(ctx));
+	if (may_close)
+		redis.close_client(NULL, redis.client_id(ctx));
 	return true;
 }

@@ -22,6 +22,6 @@ void disconnect_spare_stale(void);
 /* The host is healthy. */
 void disconnect_end(void);
 /* For a request that needs the log.  True: the connection was stale, and now has an error. */
-bool disconnect_if_stale(struct redis_ctx *ctx);
+bool disconnect_if_stale(struct redis_ctx *ctx, bool may_close);
 
 #endif

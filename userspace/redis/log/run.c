@@ -33,6 +33,7 @@
 #include "sets.h"
 #include "write.h"
 #include "../snapshot/source.h"
+#include "../clients/overdue.h"
 #include "../clients/transaction.h"
 #include "../clients/waiting.h"
 #include "../commands/stuck.h"
@@ -185,6 +186,7 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 {
 	struct entry_head head;
 	bool ours = entry_is_ours(value, size, &head);
+	bool own = ours && head.origin == write_outbox.origin;
 	struct batch batch;
 
 	if (!series_admits(slot, value, size))
@@ -203,7 +205,9 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 		run.clock_ms = head.clock_ms;
 		rules_note_origin(head.origin);
 	}
-	replay_begin(ours && head.origin == write_outbox.origin);
+	if (own)
+		overdue_note_progress();
+	replay_begin(own);
 	run_batch(&batch);
 	replay_end();
 	batch_close(&batch);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "../../lib/log/outbox.h"
+#include "../clients/overdue.h"
 #include "../clients/transaction.h"
 #include "../expiry/clocks.h"
 #include "../expiry/expiry.h"
@@ -37,7 +38,7 @@ static void fail(void *context, void *client, int error, const char *why)
 	char text[256];
 
 	if (error == -ETIMEDOUT) {
-		client_close(client);
+		client_refuse_unknown(client, why);
 		return;
 	}
 	snprintf(text, sizeof(text), "TRYAGAIN nothing was changed: %s", why);
@@ -100,6 +101,7 @@ void write_add(struct client *client, struct bytes *operation)
 	struct early *early;
 
 	client_set_writing(client, true);
+	overdue_watch(client);
 	if (!client || !client->blocked || !(tracker_in_doubt() || awaits_replay())) {
 		enqueue(client, operation);
 		return;

@@ -71,7 +71,7 @@ static enum answer read_answer(FILE *from, long long *value)
 	number = atoll(line + 1);
 	switch (line[0]) {
 	case '-':
-		return ANSWER_ERROR;
+		return strncmp(line, "-UNKNOWN", 8) ? ANSWER_ERROR : ANSWER_NONE;
 	case '+':
 		return ANSWER_VALUE;
 	case ':':

@@ -144,6 +144,8 @@ static void work(const struct sockaddr_in *server, enum kind kind, char **words)
 			fd = -1;
 			break;
 		case '-':
+			if (!strncmp(answer, "-UNKNOWN", 8))
+				printf("?%s\n", name);
 			usleep(PAUSE_US);
 			break;
 		default:

@@ -53,7 +53,8 @@ def persist(action: Callable[[], Any]) -> Any:
         except (redis.ConnectionError, redis.TimeoutError, redis.ResponseError) as error:
             text = message(error)
             transient = not isinstance(error, (redis.ResponseError, redis.AuthenticationError))
-            if not (transient or text.startswith("TRYAGAIN")) or time.monotonic() > deadline:
+            transient |= text.startswith(("TRYAGAIN", "UNKNOWN"))
+            if not transient or time.monotonic() > deadline:
                 raise
             if pause_s == FIRST_PAUSE_S:
                 print(f"retrying: {text}", file=sys.stderr)
