@@ -141,7 +141,11 @@ static bool is_in_use(int flags)
 static const char *conflict(struct redis_ctx *ctx)
 {
 	int flags = redis.ctx_flags(ctx);
+	char preload[2];
 
+	call_setting("preload-file", preload, sizeof(preload));
+	if (*preload)
+		return "preload-file must not be set: use paxos-redis import";
 	if (!*snapshot_file())
 		return "dbfilename must not be empty: the log is trimmed only for a snapshot";
 	if (!snapshot_can_load())

@@ -32,5 +32,5 @@ begin_redis "an upgrade"
 ok "three old servers agree" starts_released
 ok "a new one replays their log" eval 'upgrades 3 && redis_logged 3 "from slot 1" && ! fetched_by_channel 3'
 ok "the others open their old snapshots" eval 'saved 1 && upgrades 1 && saved 2 && upgrades 2'
-ok "the group is finalized" eval 'comes_true 10 is OK rc 1 paxos.finalize && writes_by_rules 5'
+ok "the group is finalized" eval 'comes_true 10 is OK rc 1 paxos.finalize && writes_by_rules 6'
 begin_redis "cleanup"

@@ -35,7 +35,7 @@ class Peer:
         self.client.await_reads()
         # A connected socket has no limit on the number of queued messages.
         self.socket.connect(self.address(1))
-        self.client.execute_command("PAXOS.FINALIZE", 5, "FORCE")
+        self.client.execute_command("PAXOS.FINALIZE", 6, "FORCE")
 
     def __enter__(self):
         return self

@@ -10,6 +10,11 @@ OTHERS = {"publish", "spublish", "pubsub numsub", "time", "echo", "ping", "dbsiz
           "flushdb", "memory usage", "info", "command list", "lastsave"}
 # These are about other servers, or about the server's internals.
 EXCLUDED = {"migrate", "wait", "waitaof", "pfselftest", "pfdebug"}
+# The module refuses these.
+EXCLUDED |= {"bitconvert", "bitroarop", "blmovem", "bzmove", "saddex", "sexpire", "sexpireat", "spexpire",
+             "spexpireat", "spersist"}
+EXCLUDED |= {f"{name} {verb}" for name in ("bless", "himport")
+             for verb in ("clear", "get", "scan", "set", "prepare", "discard", "discardall", "help")}
 # Commands that add data are chosen more often.
 FILLING = ["set", "rpush", "sadd", "zadd", "hset", "pfadd", "geoadd", "xadd", "xgroup create", "xreadgroup",
            "sort"]
@@ -17,7 +22,7 @@ WORDS = ["a", "b", "B", "c", "d", "e", "1", "2", "3", "10", "", "ex", "long" * 2
 NUMBERS = ["0", "1", "2", "3", "-1", "-2", "5"]
 FLOATS = [*NUMBERS, "0.1", "-0", "1e17", "-1e17", "inf"]
 IDS = ["0", "1-1", "2-0", "3-1", "5-0", "9-9"]
-COUNTS = {"numkeys", "numfields", "numids", "num-vertices"}
+COUNTS = {"numkeys", "numfields", "numids", "num-members", "num-vertices"}
 DURATIONS = {"seconds", "milliseconds", "ttl"}
 
 

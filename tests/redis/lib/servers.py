@@ -280,7 +280,7 @@ class Servers:
         """Return the log's operations, apart from the divergence checks that a timer adds."""
         entries = blocks(pathlib.Path(self.folder, "log", "log").read_bytes())
         return [operation for entry in entries if entry.startswith(BATCH)
-                for operation in blocks(entry[ENTRY_HEAD_BYTES:]) if operation[0] != OPERATION_CHECK]
+                for operation in blocks(entry[ENTRY_HEAD_BYTES:]) if operation[0] & 0x7f != OPERATION_CHECK]
 
     def client(self, node, **options):
         # The default retries of redis-py 6 would hide disconnections and repeat writes.

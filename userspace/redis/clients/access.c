@@ -206,6 +206,51 @@ static void deny_if_ambiguous(struct bytes *rules)
 	bytes_put(rules, "off", 3);
 }
 
+/* If @line of ACL LIST is that of this user or role, returns its rules.  Else NULL. */
+static const char *rules_of(struct redis_reply *line, const char *kind, const char *name,
+			    size_t size, const char **end)
+{
+	size_t length, head = strlen(kind);
+	const char *text = redis.reply_text(line, &length);
+
+	*end = text + length;
+	if (length <= head + size || memcmp(text, kind, head) || memcmp(text + head, name, size))
+		return NULL;
+	return text[head + size] == ' ' ? text + head + size + 1 : NULL;
+}
+
+/* A role grants what its selectors do.  Its first one is listed without parentheses. */
+static void put_role(struct bytes *text, struct redis_reply *all, const char *name, size_t size)
+{
+	for (size_t i = 0; i < redis.reply_length(all); i++) {
+		const char *end, *rest;
+		const char *first = rules_of(redis.reply_element(all, i), "role ", name, size, &end);
+
+		if (!first)
+			continue;
+		rest = memmem(first, end - first, " (", 2) ?: end;
+		bytes_put(text, " (", 2);
+		bytes_put(text, first, rest - first);
+		bytes_put(text, ")", 1);
+		bytes_put(text, rest, end - rest);
+	}
+}
+
+/* Valkey's roles are local to a host, so the final "role=A,B" is replaced with their rules. */
+static void take_user(struct bytes *rules, struct redis_reply *all, const char *at, const char *end)
+{
+	const char *roles = memmem(at, end - at, " role=", strlen(" role=")), *next;
+	struct bytes text = { 0 };
+
+	bytes_put(&text, at, (roles ?: end) - at);
+	for (at = roles ? roles + strlen(" role=") : end; at < end; at = next + 1) {
+		next = memchr(at, ',', end - at) ?: end;
+		put_role(&text, all, at, next - at);
+	}
+	take_rules(rules, (char *)text.at, (char *)text.at + text.size);
+	bytes_free(&text);
+}
+
 /* Fills the cache from ACL LIST, which has a line "user NAME RULE..." for each user. */
 static void look_up(void)
 {
@@ -226,7 +271,9 @@ static void look_up(void)
 		bool named = space == user + size && !memcmp(user, name, size);
 		struct bytes *into = named ? &cache.rules : &rules;
 
-		take_rules(into, space + 1, end);
+		if (strncmp(line, "user ", strlen("user ")))
+			continue;
+		take_user(into, all, space + 1, end);
 		cache.unlimited &= !into->size;
 	}
 	deny_if_ambiguous(&cache.rules);

@@ -448,6 +448,7 @@ void command_open(void)
 	for (const char *const *names = verdicts_optional; *names; names++)
 		take_listed(*names);
 	take_listed(verdicts_unsafe);
+	take_listed(verdicts_unsafe_since_6);
 	command_learn_again();
 	take_documentation();
 }

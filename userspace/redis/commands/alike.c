@@ -341,10 +341,22 @@ static void get_and_change(struct redis_filter *filter)
 		redis.filter_delete(filter, 2);
 }
 
+/*
+ * If a module subscribes to keyspace events, some releases of Valkey leave the caller in the
+ * database of the last event (valkey#4024).  A nested call has a caller of its own.
+ */
+static void keep_database(struct redis_filter *filter)
+{
+	if (redis.valkey && rewrite_for_script() && run.rules >= 6)
+		filter_prefix(filter, "paxos.rewritten");
+}
+
 static void copy(struct redis_filter *filter)
 {
 	if (redis.filter_count(filter) > 1)
 		tracker_copying(redis.filter_get(filter, 1));
+	if (redis.filter_count(filter) > 4)
+		keep_database(filter);
 }
 
 /* TTL key and its kind are answered by paxos.ttl. */
@@ -427,6 +439,7 @@ void alike_open(void)
 	command_adapt("restore", restore);
 	command_adapt("getset getdel", get_and_change);
 	command_adapt("copy", copy);
+	command_adapt("move", keep_database);
 	command_adapt_in_scripts("time", now);
 	command_add("paxos.compare", -5, expire_compared, "write no-monitor no-slowlog", 2);
 	command_add("paxos.ttl", 3, answer_ttl, "readonly", 2);

@@ -16,6 +16,7 @@
 #include "../clients/command.h"
 #include "../log/entry.h"
 #include "../log/profile.h"
+#include "../snapshot/parser.h"
 #include "fields.h"
 #include "hash.h"
 #include "../clients/keys.h"
@@ -49,7 +50,21 @@ static bool has_field_deadlines(const struct redis_string *payload)
 	size_t size;
 	const char *text = redis.text(payload, &size);
 
-	return size && text[0] >= TYPE_FIELDS_FIRST && text[0] <= TYPE_FIELDS_LAST;
+	return size && text[0] >= TYPE_FIELDS_FIRST &&
+	       text[0] <= (redis.valkey ? TYPE_FIELDS_FIRST : TYPE_FIELDS_LAST);
+}
+
+/* A snapshot with such a value could not be verified.  If true, @ctx has the error. */
+static bool has_refused_type(struct redis_ctx *ctx, const struct redis_string *payload)
+{
+	uint8_t type = *redis.text(payload, NULL);
+
+	if (has_field_deadlines(payload) || parser_knows(type, redis.valkey))
+		return false;
+	answer_errorf(ctx,
+		      "ERR paxos: RESTORE refused: RDB type %u cannot be replicated, like sets whose members expire, and hashes with a template",
+		      type);
+	return true;
 }
 
 static struct redis_string *dump(struct redis_ctx *ctx, struct redis_string *key)
@@ -126,7 +141,7 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 	/* So it comes to nothing, but Redis may have more to say of it. */
 	if (reply_is_error(reply))
 		call_answer(ctx, call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1));
-	else if (!is_too_new(ctx, shifted ?: argv[3]))
+	else if (!is_too_new(ctx, shifted ?: argv[3]) && !has_refused_type(ctx, argv[3]))
 		packed = has_field_deadlines(argv[3]) ?
 			 pack_shifted(ctx, argv, argc, shifted, operation) :
 			 entry_pack(ctx, argv, argc, operation);

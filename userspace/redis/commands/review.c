@@ -73,6 +73,12 @@ static bool is_for_later_rules(const struct review *review, const char *name)
 	return review->rules < 3 && command_optional(name) >= VERDICTS_OF_RULES_3;
 }
 
+static bool is_new_in_rules_6(const char *name)
+{
+	return command_optional(name) >= VERDICTS_OF_RULES_6 ||
+	       names_has(verdicts_unsafe_since_6, name);
+}
+
 static bool is_offered(const struct review *review, const char *name)
 {
 	const struct profile *profile = review->profile;
@@ -84,9 +90,9 @@ static bool is_offered(const struct review *review, const char *name)
 /* During execution, the text must be that of modules which lack rules 3. */
 static const char *not_reviewed(const struct review *review, const char *kind, const char *name)
 {
-	if (!review->filter && is_for_later_rules(review, name))
-		return formatted("ERR paxos: %s%s requires rules 3: " RULES_ADVICE,
-				 kind, name);
+	if (!review->filter && (is_for_later_rules(review, name) || is_new_in_rules_6(name)))
+		return formatted("ERR paxos: %s%s requires rules %d: " RULES_ADVICE, kind, name,
+				 is_new_in_rules_6(name) ? 6 : 3);
 	return formatted("ERR paxos: %s%s has not been reviewed for replication: " ALLOW,
 			 kind, name, name);
 }
@@ -108,13 +114,15 @@ static const char *check_addition(const struct review *review, const struct redi
 		return NULL;
 	if (is_for_later_rules(review, name))
 		*suffix = 0;
+	listed &= review->rules >= 6 || !is_new_in_rules_6(name);
 	supported = names_holds(&command->additions, name);
 	if (is_offered(review, name)) {
 		if (!supported)
 			stop_without(name);
 		return NULL;
 	}
-	if (*suffix || (!review->filter && supported && profile_allows(name)))
+	if (*suffix || (listed && command_optional(name) >= VERDICTS_OF_RULES_6) ||
+	    (!review->filter && supported && profile_allows(name)))
 		return formatted("ERR syntax error: the option %s is not available on every host",
 				 name);
 	if (listed && review->rules >= 3)
@@ -166,7 +174,7 @@ static const char *check_options(const struct review *review)
 
 	/* Without a known syntax, any argument after the key could be a new option. */
 	if (!verdict->options) {
-		for (at = 2; at < review->argc && !why; at++)
+		for (at = at ?: 2; at < review->argc && !why; at++)
 			why = check_addition(review, argument(review, at), &suffix);
 		return why;
 	}
@@ -197,19 +205,22 @@ static const char *check_arguments(const struct review *review)
 {
 	const struct command_verdict *verdict = review->command->verdict;
 	const char *why = NULL;
+	int end = review->argc;
 	long long number;
 
 	if (verdict->kind == VARYING)
 		return NULL;
 	if (!verdict->database)
 		return check_options(review);
+	if (review->rules >= 6 && verdict->first && verdict->first < end)
+		end = verdict->first;
 	/* Redis reports a malformed number before one that is out of range, and changes nothing. */
-	for (int at = verdict->database; at < review->argc; at++)
+	for (int at = verdict->database; at < end; at++)
 		if (redis.to_integer(argument(review, at), &number))
 			return NULL;
-	for (int at = verdict->database; at < review->argc && !why; at++)
+	for (int at = verdict->database; at < end && !why; at++)
 		why = check_database(review, at);
-	return why;
+	return why || end == review->argc ? why : check_options(review);
 }
 
 /* Whether all hosts have a command of the table. */

@@ -54,6 +54,11 @@ static const struct {
 	{ "rdb-version-check", "strict" },
 	/* Valkey would keep a key whose expiry time is in the past. */
 	{ "import-mode", "no" },
+	/* The type of a new bitmap would differ between hosts. */
+	{ "bitmap-default-roaring", "no" },
+	/* snapshot/parser.c cannot skip a hash that refers to a template. */
+	{ "hash-min-template-entries", "0" },
+	{ "hash-rdb-load-min-template-entries", "0" },
 	/* Redis would delete the snapshot after a SYNC, although the log was trimmed for it. */
 	{ "rdb-del-sync-files", "no" },
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A verdict for every command of Redis 7.0 to 8.8, and of Valkey up to 9.1.
+ * A verdict for every command of Redis 7.0 to 8.12, and of Valkey up to 9.2.
  *
  * The table is part of the execution rules: a change to what scripts may call needs new rules.
  * These dependencies are removed for all commands, and so are not listed:
@@ -47,7 +47,7 @@ const struct command_verdict verdicts[] = {
 	SAME("del unlink rename renamenx persist", WRITE),
 	SAME("exists type touch dbsize", READ),
 	SAME("copy", WRITE, 3, "db:d replace"),
-	SAME("move", WRITE, .database = 2),
+	SAME("move", WRITE, 3, .database = 2),
 	SAME("swapdb", WRITE, .database = 1),
 	SAME("select", LOCAL, .database = 1),
 	SAME("flushdb flushall", WRITE, 1, "async sync"),
@@ -63,6 +63,7 @@ const struct command_verdict verdicts[] = {
 	{ "sort_ro", READ, ADAPTED, ORDER, 2, "by:1 limit:2 get:1 asc desc alpha" },
 	{ "dump", READ, VARYING, ENCODING },
 	{ "object memory", READ, VARYING, ENCODING " and access statistics" },
+	{ "bless", COMMAND_REFUSED, VARYING, "no key is ever evicted", .rules = 6 },
 
 	/* Strings.  Floating-point results require one CPU architecture on all hosts. */
 	SAME("append decr decrby getdel getset incr incrby incrbyfloat", WRITE),
@@ -82,6 +83,9 @@ const struct command_verdict verdicts[] = {
 	SAME("bitfield", WRITE, 2, "get:2 set:3 incrby:3 overflow wrap sat fail"),
 	SAME("bitfield_ro", READ, 2, "get:2"),
 	SAME("bitcount bitpos", READ, 2, "byte bit"),
+	SAME("bitrangeintarray", READ, 4, "byte bit limit:1 zeros", .rules = 6),
+	{ "bitconvert bitroarop", COMMAND_REFUSED, VARYING, "it is internal to replicas",
+	  .rules = 6 },
 	SAME("lcs", READ, 3, "len idx minmatchlen:1 withmatchlen"),
 
 	/* HyperLogLog.  hll-sparse-max-bytes is group-wide.  PFCOUNT writes its cache. */
@@ -98,6 +102,9 @@ const struct command_verdict verdicts[] = {
 	SAME("blpop brpop brpoplpush", WRITE, .waits_for = REDIS_KEY_LIST),
 	SAME("blmove", WRITE, 3, "left right", .waits_for = REDIS_KEY_LIST),
 	SAME("blmpop", WRITE, AFTER_KEYS(2), "left right count:1", .waits_for = REDIS_KEY_LIST),
+	SAME("lmovem", WRITE, 3, "left right count:1 exactly:1 obo bulk", .rules = 6),
+	{ "blmovem bzmove", COMMAND_REFUSED, VARYING, "it cannot wait for other hosts' writes",
+	  .rules = 6 },
 
 	/* Arrays.  Every command visits the elements in index order. */
 	SAME("ardel ardelrange arinsert armset arring arseek arset", WRITE, .rules = 3),
@@ -111,7 +118,14 @@ const struct command_verdict verdicts[] = {
 
 	/* Sets */
 	SAME("sadd smove srem sdiffstore sinterstore sunionstore", WRITE),
-	SAME("scard sismember smismember", READ),
+	SAME("scard smismember", READ),
+	SAME("sismember", READ, 3),
+	SAME("sdiffcard", READ, AFTER_KEYS(1), "limit:1", .rules = 6),
+	/* An estimate that reaches its limit stops early. */
+	{ "sunioncard", READ, VARYING, ORDER, .rules = 6 },
+	{ "saddex sexpire sexpireat spexpire spexpireat spersist", COMMAND_REFUSED, VARYING,
+	  "set members would expire at different times on different hosts", .rules = 6 },
+	{ "sttl spttl sexpiretime spexpiretime", READ, VARYING, CLOCK, .rules = 6 },
 	SAME("sintercard", READ, AFTER_KEYS(1), "limit:1"),
 	{ "smembers sdiff sinter sunion", READ, ADAPTED, ORDER },
 	{ "spop", WRITE, ADAPTED, CHANCE },
@@ -130,6 +144,17 @@ const struct command_verdict verdicts[] = {
 	{ "hgetex hsetex", COMMAND_REFUSED, ADAPTED, "its result could differ between hosts", 2,
 	  UNITS "persist keepttl fnx fxx fields:*" },
 	{ "httl hpttl hexpiretime hpexpiretime", READ, ADAPTED, CLOCK, 2, "fields:*" },
+	{ "himport", COMMAND_REFUSED, VARYING, "its fieldsets exist only on one connection",
+	  .rules = 6 },
+
+	/* Valkey's path hashes.  Their paths are sorted, but not the fields of a path. */
+	SAME("phdel", WRITE, .rules = 6),
+	SAME("phset phmset", WRITE, 3, "fnx fxx fields:*", .rules = 6),
+	SAME("phpathdel", WRITE, 3, "withsubpaths", .rules = 6),
+	SAME("phget phpathexists", READ, .rules = 6),
+	SAME("phmget", READ, 3, "fields:*", .rules = 6),
+	SAME("phpathcount", READ, 2, "prefix:1", .rules = 6),
+	{ "phgetall phpathscan phprefixes phscan", READ, VARYING, ORDER, .rules = 6 },
 
 	/*
 	 * Sorted sets.  Only some encodings keep the sign of a zero score.  A range of names is
@@ -149,6 +174,8 @@ const struct command_verdict verdicts[] = {
 	SAME("zintercard", READ, AFTER_KEYS(1), "limit:1"),
 	SAME("zrank zrevrank", READ, 3, "withscore"),
 	SAME("zmpop", WRITE, AFTER_KEYS(1), "min max count:1"),
+	SAME("zmove", WRITE, 3, "min max count:1 byscore:2", .rules = 6),
+	SAME("zmovemember", WRITE, 3, "nx xx members:*", .rules = 6),
 	SAME("bzpopmin bzpopmax", WRITE, .waits_for = REDIS_KEY_ZSET),
 	SAME("bzmpop", WRITE, AFTER_KEYS(2), "min max count:1", .waits_for = REDIS_KEY_ZSET),
 	{ "zscan", READ, ADAPTED, ORDER, 3, "match:1 count:1 noscores" },
@@ -213,6 +240,7 @@ const struct command_verdict verdicts[] = {
 	{ "clusterscan trimslots", COMMAND_REFUSED, VARYING, "every host has all of the data",
 	  .rules = 3 },
 	{ "bgrewriteaof", COMMAND_REFUSED, VARYING, "the log replaces the append-only file" },
+	{ "backup", COMMAND_REFUSED, VARYING, "use paxos-redis backup", .rules = 6 },
 
 	/* Vector sets, a module built into Redis 8.  Each host builds a different random graph. */
 	{ "vadd vrem vsetattr", WRITE, UNSAFE, CHANCE },
@@ -234,6 +262,11 @@ const char *const verdicts_optional[] = {
 	("ardel ardelrange arinsert armset arring arseek arset arcount arget argetrange arlen "
 	 "armget arnext arlastitems arscan arop argrep"),
 	"geosearch:bypolygon geosearchstore:bypolygon",
+	[VERDICTS_OF_RULES_6] = "lmovem sdiffcard xread:maxcount xreadgroup:maxcount",
+	"bitrangeintarray zmove zmovemember",
+	("delex set:ifne xdelex xackdel increx:nx increx:xx move:replace sismember:xx zrange:xx "
+	 "zrangebylex:xx zrangebyscore:xx zrevrange:xx zrevrangebylex:xx zrevrangebyscore:xx "
+	 "phdel phget phmget phmset phpathcount phpathdel phpathexists phset"),
 	NULL,
 };
 
@@ -241,5 +274,9 @@ const char *const verdicts_optional[] = {
 const char *const verdicts_unsafe =
 	"xadd:idmp xadd:idmpauto xreadgroup:claim hsetex:nx hsetex:xx";
 
+/* These depend on the size of the reply in the caller's protocol. */
+const char *const verdicts_unsafe_since_6 = "xread:maxsize xreadgroup:maxsize";
+
 const char *const verdicts_consuming =
-	"getdel getset hgetdel lmove lmpop lpop rpop rpoplpush spop zmpop zpopmax zpopmin";
+	"getdel getset hgetdel lmove lmovem lmpop lpop rpop rpoplpush spop zmove zmpop zpopmax "
+	"zpopmin";

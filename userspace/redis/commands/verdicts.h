@@ -28,7 +28,8 @@ enum verdict_kind {
  *	:t		a stream's trimming threshold, with or without "=" or "~"
  *	:*		only data
  *
- * A final "..." means that data begins at the first argument that is not an option.
+ * A final "..." means that data begins at the first argument that is not an option.  An option that
+ * came with rules 6 or later is only in verdicts_optional, so that older entries run as before.
  */
 struct command_verdict {
 	const char *names;
@@ -49,14 +50,16 @@ extern const struct command_verdict verdicts[];
 /*
  * The reviewed commands and options ("set:ifeq") that Redis 7.0 lacks.  The names in one item are
  * available only together.  The positions are bit numbers in the log, so only append to the list,
- * up to 32 items.  It ends with NULL.
+ * up to 32 items.  It ends with NULL.  A name can be in several, if servers group it differently.
  */
 extern const char *const verdicts_optional[];
 /* Rules 2 treat the items from this position on as unreviewed. */
 #define VERDICTS_OF_RULES_3 17
+/* Rules 5 do not know the items from this position on. */
+#define VERDICTS_OF_RULES_6 27
 
-/* The options that are known not to be deterministic. */
-extern const char *const verdicts_unsafe;
+/* The options that are known not to be deterministic.  Rules 5 do not know the second list. */
+extern const char *const verdicts_unsafe, *const verdicts_unsafe_since_6;
 
 /* The commands that return data which they remove, apart from those with @waits_for. */
 extern const char *const verdicts_consuming;

@@ -21,7 +21,7 @@ enum operation {
 	OPERATION_EXPIRE_FIELDS = 4,	/* the same, and the names of fields */
 	OPERATION_CHECK = 16,	/* a token, flags and keys to compare: divergence/check.c */
 	OPERATION_SWITCH = 17,	/* since rules 4, the group's new series: series.c */
-	OPERATION_KIND = 0xff,
+	OPERATION_KIND = 0x7f,
 
 	/* Besides: where it comes from memory is short, so scripts may not add to the data. */
 	OPERATION_FULL = 1 << 8,
@@ -30,10 +30,11 @@ enum operation {
 	OPERATION_RULES_3 = 1 << 10,
 	OPERATION_RULES_4 = 1 << 11,
 	OPERATION_RULES_5 = 1 << 13,
+	OPERATION_RULES_6 = 1 << 7,	/* to earlier modules, an unknown kind */
 	/* Since rules 5: the entry's timestamp is confirmed: see expiry/clocks.c. */
 	OPERATION_CONFIRMED = 1 << 14,
 	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3 | OPERATION_RULES_4 |
-			  OPERATION_RULES_5 | OPERATION_CONFIRMED,
+			  OPERATION_RULES_5 | OPERATION_RULES_6 | OPERATION_CONFIRMED,
 	/* Only from module 0.4.0: it has measured TTLs: see expiry/remaining.c. */
 	OPERATION_TTLS = 1 << 12,
 	/* It ends with a profile: see profile.h. */

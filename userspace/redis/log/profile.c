@@ -13,6 +13,7 @@
 #include "log.h"
 #include "peers.h"
 #include "profile.h"
+#include "rules.h"
 
 #define MAGIC 0x31465850	/* "PXF1" */
 #define ANNOUNCE_MS 2000
@@ -55,9 +56,12 @@ bool profile_has(const struct profile *profile, const char *name)
 {
 	int bit = command_optional(name);
 
-	if (bit >= 0)
-		return profile->optional & 1u << bit;
-	return names_find(profile->names, profile->size, name, strlen(name));
+	if (bit < 0)
+		return names_find(profile->names, profile->size, name, strlen(name));
+	for (; verdicts_optional[bit]; bit++)
+		if (profile->optional & 1u << bit && names_has(verdicts_optional[bit], name))
+			return true;
+	return false;
 }
 
 unsigned int profile_node_without(const char *name)
@@ -90,12 +94,9 @@ static void offer(const struct member *member)
 {
 	for (struct names each = names_of(&member->names); names_next(&each);) {
 		const char *name = each.name;
-		int bit = command_optional(name);
 
 		if (name[0] != '-' && (member != &self || profile_node_without(name)))
 			continue;
-		if (bit >= 0 && all_have(verdicts_optional[bit]))
-			profile_offered.optional |= 1u << bit;
 		if ((name[0] == '-' || profile_allows(name)) && !names_holds(&offered, name))
 			names_add(&offered, name);
 	}
@@ -103,10 +104,14 @@ static void offer(const struct member *member)
 		profile_offered.databases = member->databases;
 }
 
-static void combine(void)
+void profile_combine(void)
 {
 	offered.size = 0;
 	profile_offered = (struct profile){ .databases = self.databases };
+	for (int bit = 0; verdicts_optional[bit]; bit++)
+		if ((bit < VERDICTS_OF_RULES_6 || rules_version() >= 6) &&
+		    all_have(verdicts_optional[bit]))
+			profile_offered.optional |= 1u << bit;
 	offer(&self);
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (member->node)
@@ -156,7 +161,7 @@ static void on_announcement(uint16_t node, const void *message, size_t size)
 	member->rdb_version = version;
 	member->names.size = 0;
 	bytes_put(&member->names, names, size);
-	combine();
+	profile_combine();
 	if (asks)
 		announce(node);
 }
@@ -169,7 +174,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 		for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 			if (!peers_include(&status.kernel, member->node))
 				member->node = 0;
-	combine();
+	profile_combine();
 	announce(0);
 	timer_start(ANNOUNCE_MS, tick, NULL);
 }
@@ -178,7 +183,7 @@ void profile_refresh(void)
 {
 	self.names.size = 0;
 	command_list_differences(&self.names);
-	combine();
+	profile_combine();
 	announce(0);
 }
 
@@ -188,7 +193,7 @@ void profile_open(void)
 	self.databases = profile_databases;
 	self.rdb_version = version_of_server();
 	command_list_differences(&self.names);
-	combine();
+	profile_combine();
 	peers_listen(MAGIC, on_announcement);
 	timer_start(0, tick, NULL);
 }

@@ -34,6 +34,8 @@ bool profile_allows(const char *name);
 void profile_open(void);
 /* The server's commands have changed. */
 void profile_refresh(void);
+/* Computes profile_offered again, because the rules have changed. */
+void profile_combine(void);
 
 bool profile_has(const struct profile *profile, const char *name);
 /* A node that is known to lack @name, or 0. */

@@ -31,6 +31,7 @@
 #include "entry.h"
 #include "log.h"
 #include "peers.h"
+#include "profile.h"
 #include "rules.h"
 #include "run.h"
 #include "switch.h"
@@ -90,7 +91,7 @@ static uint32_t flags_of(unsigned int version)
 
 	return (version >= 2 ? OPERATION_RULES_2 : 0) | (version >= 3 ? OPERATION_RULES_3 : 0) |
 	       (version >= 4 ? OPERATION_RULES_4 | series << OPERATION_SERIES_SHIFT : 0) |
-	       (version >= 5 ? OPERATION_RULES_5 : 0);
+	       (version >= 5 ? OPERATION_RULES_5 : 0) | (version >= 6 ? OPERATION_RULES_6 : 0);
 }
 
 uint32_t rules_flags(void)
@@ -104,8 +105,10 @@ static void finalize(unsigned int version)
 {
 	version = version < 2 ? 2 : version < RULES_NEWEST ? version : RULES_NEWEST;
 	rules.stage = STAGE_FINAL;
-	if (version > rules.version)
-		rules.version = version;
+	if (version <= rules.version)
+		return;
+	rules.version = version;
+	profile_combine();
 }
 
 uint64_t rules_mark_origin(uint64_t origin)
@@ -123,8 +126,9 @@ void rules_note_operation(uint32_t operation)
 {
 	run.operations++;
 	run.confirmed = operation & OPERATION_CONFIRMED;
-	run.rules = operation & OPERATION_RULES_5 ? 5 : operation & OPERATION_RULES_4 ? 4 :
-		    operation & OPERATION_RULES_3 ? 3 : operation & OPERATION_RULES_2 ? 2 : 1;
+	run.rules = operation & OPERATION_RULES_6 ? 6 : operation & OPERATION_RULES_5 ? 5 :
+		    operation & OPERATION_RULES_4 ? 4 : operation & OPERATION_RULES_3 ? 3 :
+		    operation & OPERATION_RULES_2 ? 2 : 1;
 	if (run.rules >= 2)
 		finalize(run.rules);
 }
@@ -270,7 +274,7 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 
 	if (argc - force > 2 || (argc - force == 2 && redis.to_integer(argv[1], &version)) ||
 	    version < 2 || version > RULES_NEWEST)
-		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3|4|5] [FORCE]");
+		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3|4|5|6] [FORCE]");
 	if (why)
 		return answer_errorf(ctx, "TRYAGAIN nothing was changed: %s", why);
 	if (version < rules.version)

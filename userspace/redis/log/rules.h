@@ -8,7 +8,7 @@
 
 #include "../server/api.h"
 
-#define RULES_NEWEST 5
+#define RULES_NEWEST 6
 
 /* The end of an error about a feature that needs the current rules. */
 #define RULES_ADVICE "upgrade the paxos module on all hosts, then run PAXOS.FINALIZE"

@@ -10,8 +10,8 @@
 #define FIRST_VALKEY 80
 
 /* Before raising these, review the server's new commands, RDB types and internal functions. */
-#define NEWEST_REDIS VERSION(8, 8, 255)
-#define NEWEST_VALKEY VERSION(9, 1, 255)
+#define NEWEST_REDIS VERSION(8, 12, 255)
+#define NEWEST_VALKEY VERSION(9, 2, 255)
 
 bool version_is_supported(void)
 {

@@ -9,6 +9,7 @@
 
 #define CRC_POLYNOMIAL 0x95ac9329ac4bc9b5	/* CRC-64 by Jones, reflected */
 #define TYPE_LAST_SHARED 21	/* Valkey gives later numbers other meanings */
+#define TYPE_PATH_HASH 23
 
 /* Every field of a module's data has a type tag. */
 enum { TAG_END, TAG_SIGNED, TAG_UNSIGNED, TAG_FLOAT, TAG_DOUBLE, TAG_STRING };
@@ -33,6 +34,8 @@ static const char *const layouts[256] = {
 	[26] = "s(ss)nnnnnnnn(snnn(888n)(s88(88)))nn(s(snn))nn",
 	[27] = "s(ss)nnnnnnnn(snnn(888n)(s88(88))(88))nn(s(snn))nn",
 	[28] = "sa",
+	/* Valkey's path hashes, and compressed bitmaps. */
+	[TYPE_PATH_HASH] = "s(s(ss))", [33] = "sns",
 	[244] = "nnn", [245] = "s", [247] = "nm", [248] = "n", [249] = "1", [250] = "ss",
 	[251] = "nn", [252] = "8", [253] = "4", [254] = "n",
 };
@@ -205,9 +208,15 @@ void parser_skip_layout(struct parser *in, const char *layout)
 		layout = skip_item(in, layout, false);
 }
 
+bool parser_knows(uint8_t type, bool valkey)
+{
+	return layouts[type] && (type <= TYPE_LAST_SHARED || type >= RDB_OPCODE_FIRST ||
+				 valkey == (type == TYPE_PATH_HASH));
+}
+
 bool parser_skip_element(struct parser *in, uint8_t type, bool valkey)
 {
-	if (!layouts[type] || (valkey && type > TYPE_LAST_SHARED && type < RDB_OPCODE_FIRST))
+	if (!parser_knows(type, valkey))
 		return false;
 	parser_skip_layout(in, layouts[type]);
 	return true;

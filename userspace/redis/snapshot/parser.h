@@ -62,6 +62,8 @@ bool parser_field(struct parser *in, struct rdb_field *field);
 void parser_skip_layout(struct parser *in, const char *layout);
 /* Skips what follows @type.  False if the type is unknown.  @valkey: see struct rdb. */
 bool parser_skip_element(struct parser *in, uint8_t type, bool valkey);
+/* Would it succeed for this type? */
+bool parser_knows(uint8_t type, bool valkey);
 /* Continues the checksum of an RDB file, which starts at 0. */
 uint64_t parser_checksum(uint64_t sum, const uint8_t *data, size_t size);
 /* Consumes the stored checksum, and compares it with @sum. */
