@@ -70,27 +70,21 @@ def started(*machines, nodes=3):
 
 
 @case
-def a_used_machine_is_refused_unless_its_directory_resets_it():
+def a_used_machine_is_refused():
     def is_refused(directory):
         with check.assertRaisesRegex(ValueError, "give each replica a new state machine"):
-            paxos.Replica(group.name(2), machine, directory)
+            paxos.Replica(group.name(1), machine, directory)
 
     machine = Journal()
     with Group() as group:
-        for count in 1, 2, 3, 4:
-            with replica(group, 1, machine) as one:
-                equal(one.submit(b"a"), count)
-                if count == 3:
-                    one.snapshot()
-                    (group.directory(1) / "initial").unlink(missing_ok=True)
-        is_refused(None)
-        is_refused(group.directory(2))
-        (group.directory(2) / "lost+found").mkdir(parents=True)
-        is_refused(group.directory(2))
-        with replica(group, 2, Journal()) as two:
-            equal(two.submit(b"a"), 5)
-        with replica(group, 1, machine):
+        with replica(group, 1, machine) as one:
+            equal(one.submit(b"a"), 1)
+            one.snapshot()
             is_refused(group.directory(2))
+        is_refused(None)
+        is_refused(group.directory(1))
+        with replica(group, 1) as one:
+            equal(one.submit(b"a"), 2)
 
 
 @case

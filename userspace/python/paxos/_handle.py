@@ -102,7 +102,7 @@ class Handle:
 
         _check_arguments(group, machine, directory, timeout)
         if machine is not None:
-            _check_unused(machine, directory)
+            _check_unused(machine)
         self._simulation = simulated.get(group)
         self._lib = self._simulation.lib if self._simulation else _library.load()
         number = next(_numbers)
@@ -149,9 +149,6 @@ class Handle:
     @property
     def idle(self) -> bool:
         return not (self._pending or self._waiting)
-
-    def runs(self, machine: StateMachine[Any]) -> bool:
-        return self._machine is machine and not self.closed
 
     def disown(self) -> None:
         """Stop a forked child's copy, without touching anything that the parent uses."""
@@ -495,13 +492,8 @@ def _check_arguments(group: str, machine: StateMachine[Any] | None, directory: P
         check_method(machine, name)
 
 
-def _check_unused(machine: StateMachine[Any], directory: Path | None) -> None:
-    """Only a saved state can undo the values of another replica, which must be closed."""
-    if id(machine) not in _used:
-        return
-    saved = directory is not None and any(os.path.exists(os.path.join(os.fsdecode(directory), name))
-                                          for name in ("initial", "snapshot"))
-    if not saved or any(one.runs(machine) for one in list(_handles.values())):
+def _check_unused(machine: StateMachine[Any]) -> None:
+    if id(machine) in _used:
         raise ValueError(f"this {type(machine).__name__} had another replica, and would get its "
                          "values twice: give each replica a new state machine")
 
