@@ -132,6 +132,12 @@ def exclusive(path: str) -> Iterator[None]:
         yield
 
 
+def create_durably(path: str) -> None:
+    for name, flags in (path, os.O_CREAT), (os.path.dirname(path), os.O_DIRECTORY):
+        os.fsync(descriptor := os.open(name, flags, 0o600))
+        os.close(descriptor)
+
+
 class Wal:
     """Bounds the -wal file, which SQLite cannot reuse while reads overlap."""
 
@@ -175,17 +181,27 @@ class Database(paxos.DiskStateMachine[str]):
         self.suspect = False    # a save has found a stale index, so the rows could be wrong
         self.known: set[str] = set()    # the stale indexes of the last save
         self.close_replica: Callable[[], object] = lambda: None     # called in any thread
+        self.doubt = f"{os.path.realpath(path)}-doubt"
         with self.intact(), closing(connect(path)) as db:
             self.stale = check_integrity(db)    # these indexes have yet to be rebuilt
             if not db.execute("SELECT 1 FROM sqlite_schema").fetchone():
+                self.remove_doubt()
                 db.executescript(SCHEMA)
             self.file = os.stat(path)
             self.use(open_writer(path))
         # A lost write and a fault of SQLite look alike. Only another host can tell them apart.
-        self.doubted = bool(self.stale)
+        # The replay can rebuild the index, so a file keeps the doubt.
+        if self.stale:
+            create_durably(self.doubt)
+        self.doubted = os.path.exists(self.doubt)
         for index in sorted(self.stale):
             print(f"database: the index {index} is stale, so another host must confirm the rows:"
                   ' see "A stale index" in python.md', file=sys.stderr)
+
+    def remove_doubt(self) -> None:
+        self.doubted = False
+        with suppress(FileNotFoundError):
+            os.remove(self.doubt)
 
     @contextmanager
     def intact(self, use: bytes | None = None) -> Iterator[None]:
@@ -392,7 +408,7 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
         """A stale index affects writes, so all hosts must rebuild it at the same slot."""
         if database.doubted:
             await replica.read()        # succeeds only when the rows are confirmed
-            database.doubted = False
+            database.remove_doubt()
         async with reindexing:
             for index in sorted(database.stale):
                 request = {"client": f"reindex {os.urandom(8).hex()}", "sequence": 1,
