@@ -19,6 +19,7 @@ struct lock_holder {
 	struct lock_fence fence;
 	struct pid *requester;
 	u64 linger_until;		/* see PAXOS_LOCK_LINGER; protected like @claim */
+	bool linger_ended;		/* by an administrator, for good; protected like @claim */
 	struct lock_feed feed;		/* protected like @claim */
 	struct work_struct retire;	/* drops the machine's reference */
 };

@@ -263,6 +263,9 @@ struct paxos_lock_table {
  * processes are gone.  Each call replaces that time.  The delay ends early if the lease expires.
  * If the group is detached meanwhile, the lock stays in the table until it is evicted, which begins
  * when the node stops or another request waits.  ENOENT: the descriptor holds no lock.
+ *
+ * If the descriptor's request waits instead, a time of 0 ends the delay of this node's holder of
+ * that name.  This needs CAP_NET_ADMIN.  The holder's later calls fail with ECANCELED.
  */
 #define PAXOS_LOCK_LINGER	_IOW(PAXOS_LOCK_IOCTL, 0x87, __u32)
 

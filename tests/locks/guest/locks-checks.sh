@@ -270,7 +270,27 @@ all_nodes_restart() {
 # As the guide advises for a mistaken hold.
 long_minimum_is_ended() {
 	serve 1 a --min-hold 7200 -- true && exits a 0 && kill_job a && sleep "$takeover" &&
-		refuses 1 '' lock 2 -n kv x -- true && restart_node 1 && lock 2 -w "$takeover" kv x -- true
+		refuses 1 '' lock 2 -n --min-hold 0 kv x -- true && hold_ends
+}
+
+hold_ends() { lock 1 -w 2 --min-hold 0 kv x -- true && lock 2 -w 1 kv x -- true; }
+
+waiting_keeper_is_ended() {
+	serve 1 a --min-hold 7200 -- true && exits a 0 && lock 1 --min-hold 0 kv other -- true &&
+		refuses 1 '' lock 1 -w 1 kv x -- true && hold_ends && eventually is '' pid_of a paxos-keeper
+}
+
+running_job_keeps_its_lock() {
+	serve 1 a --min-hold 7200 && starts a && refuses 1 '' lock 1 -w 2 --min-hold 0 kv x -- true &&
+		launch 2 b && moves_within 2000 b a signal TERM a
+}
+
+stop_during_a_hold_is_reported() {
+	lead 3 && in_cgroup a cron_job 1 && kill_job a && sleep 1 &&
+		refuses 0 'lock x stays held until the group has had a quorum for 31 s' px 1 down kv && start_node 1 3 && is_current 1 &&
+		sleep 2 && refuses 0 'held for node 1, which has stopped' in_cgroup b cron_job 2 && is 1 cat ran &&
+		comes_true 40 has_requests 2 0 && lock 1 kv x -- true && lacks 'stays held' eval 'px 1 down kv 2>&1' &&
+		start_node 1 3
 }
 
 move_ends_the_minimum() {
@@ -530,7 +550,10 @@ scenario "leftover processes are reported, or ended by --kill-rest" leftovers
 scenario "--min-hold outlasts a SIGTERM to the keeper" minimum_survives_sigterm
 waiting_scenario "also a SIGKILL, and a restart of the node" minimum_survives restart_node 1
 scenario "also a restart of all nodes" minimum_survives all_nodes_restart
-scenario "a hold of hours outlasts its keeper, and a restart of the node ends it" long_minimum_is_ended
+scenario "a hold of hours outlasts its keeper, and --min-hold 0 on its host ends it" long_minimum_is_ended
+quick_scenario "that also ends a keeper that waits" waiting_keeper_is_ended
+scenario "but not a job that runs" running_job_keeps_its_lock
+waiting_scenario "a stop during a hold warns, and so does a job that is then skipped" stop_during_a_hold_is_reported
 quick_scenario "a move ends --min-hold" move_ends_the_minimum
 scenario "it also outlasts the kill of a leftover process" minimum_survives_the_fence
 quick_scenario "the fence kills the command of a stopped keeper" counts fenced 1 stopped_keeper

@@ -50,6 +50,25 @@ int lock_attach(const char *group)
 		    strerror(-error));
 }
 
+/* A holder that does not prevent a detach has no process left, so only --min-hold keeps it. */
+static int detach(const char *group)
+{
+	int device = lock_device_call(PAXOS_LOCK_SELECT, group), error;
+	struct lock_queue queue = { 0 };
+
+	if (device >= 0) {
+		lock_queue_read(device, &queue);
+		close(device);
+	}
+	error = call(PAXOS_LOCK_DETACH, group);
+	for (const struct paxos_lock_detail *row = queue.row;
+	     !error && row < lock_queue_end(&queue); row++)
+		if (row->left_ms)
+			warning("because of --min-hold, lock %s stays held until the group has had a quorum for %.0f s after this stop",
+				row->entry.name, lock_eviction_s(&row->entry));
+	return error;
+}
+
 int lock_detach(const char *group, bool *done)
 {
 	uint64_t end_us = now_us() + settings.timeout_ms * 1000ull;
@@ -57,12 +76,12 @@ int lock_detach(const char *group, bool *done)
 
 	if (lock_is_detached(group))
 		return EXIT_DONE;
-	while ((error = call(PAXOS_LOCK_DETACH, group)) == -EBUSY && now_us() < end_us)
+	while ((error = detach(group)) == -EBUSY && now_us() < end_us)
 		usleep(DETACH_RETRY_MS * 1000);
 	if (error == -EBUSY)
 		return fail(EXIT_REFUSED,
-			    "group %s is in use: commands on this node hold or wait for its locks; stop them first (see paxosctl locks %s); if one with --min-hold has ended, wait until its process paxos-keeper exits",
-			    group, group);
+			    "group %s is in use: commands on this node hold or wait for its locks; stop them first (see paxosctl locks %s); if one with --min-hold has ended, wait until its process paxos-keeper exits, or end the hold with paxosctl lock --min-hold 0 %s NAME -- true",
+			    group, group, group);
 	if (error)
 		return fail(ipc_exit_status(error), "cannot detach group %s from paxos_lock: %s",
 			    group, strerror(-error));

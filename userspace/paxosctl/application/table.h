@@ -25,6 +25,12 @@ int lock_check_kernel(void);
 /* Binds *@device to @group and reads its table, which must not have halted. */
 int lock_table_open(const char *group, int *device, struct lock_queue *queue);
 
+/* The time from the challenge of @entry to its eviction. */
+static inline double lock_eviction_s(const struct paxos_lock_entry *entry)
+{
+	return 1.25 * entry->term_ms / 1000;
+}
+
 static inline bool lock_health_halted(unsigned int health)
 {
 	return health >= PAXOS_LOCK_FOREIGN;

@@ -50,8 +50,17 @@ static int refused(const struct lock_request *request, int device, int error)
 }
 
 /* Like flock(1), this is silent by default, because cron mails any output. */
-static int conflict(const struct lock_request *request)
+static int conflict(const struct lock_request *request, int device)
 {
+	const struct paxos_lock_detail *holder = NULL;
+	struct lock_queue queue;
+
+	if (!lock_queue_read(device, &queue))
+		holder = lock_queue_find(&queue, request->name, 0, 0);
+	/* No host may be running the command. */
+	if (holder && holder->entry.flags & PAXOS_LOCK_CHALLENGED)
+		warning("lock %s is held for node %u, which has stopped or failed, and is free within %.0f s",
+			request->name, holder->entry.node, lock_eviction_s(&holder->entry));
 	if (request->verbose || settings.json)
 		fail(request->conflict_code, "lock %s of group %s is held by another command",
 		     request->name, request->group);
@@ -81,7 +90,7 @@ static int conclude(const struct lock_request *request, int device,
 		*token = status->token;
 		return EXIT_DONE;
 	case PAXOS_LOCK_BUSY:
-		return conflict(request);
+		return conflict(request, device);
 	case PAXOS_LOCK_FULL:
 		return table_full(request);
 	case PAXOS_LOCK_FAILED:
@@ -112,7 +121,7 @@ static int await_answer(const struct lock_request *request, int device, uint64_t
 		if (request->wait_ms && queue.head.health != PAXOS_LOCK_CURRENT)
 			return unanswered(request, &queue);
 		if (status.state == PAXOS_LOCK_QUEUED)
-			return conflict(request);
+			return conflict(request, device);
 		if (now_us() >= end_us)
 			return unanswered(request, &queue);
 		process_poll(&(struct pollfd) { device, POLLIN | POLLPRI, 0 }, 1, end_us);
@@ -238,6 +247,9 @@ int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 	fd = ioctl(device, PAXOS_LOCK_ACQUIRE, &acquire);
 	if (fd < 0)
 		return refused(request, device, errno);
+	if (request->ends_hold && ioctl(device, PAXOS_LOCK_LINGER, &(uint32_t){ 0 }) &&
+	    errno == EPERM)
+		warning("only root can end the hold on lock %s", request->name);
 	/* The keeper may be stopped already, so the grant itself must start the deadline. */
 	if (lock_is_supervised(request))
 		stop_feed(device, lock_feed_ms(request));
