@@ -172,7 +172,7 @@ static void test_unlisted_mount(void)
 
 int main(void)
 {
-	char directory[] = "/tmp/paxosctl-backing-XXXXXX";
+	char directory[] = "/var/tmp/paxosctl-backing-XXXXXX";
 
 	if (!mkdtemp(directory) || chdir(directory))
 		return 1;

@@ -281,6 +281,7 @@ static void test_mounts(void)
 		{ "nor is Btrfs if its source is absent", "zram", "btrfs absent rw", VOLATILE },
 		{ "an incomplete line of mountinfo is ignored", "zram", "btrfs", NULL },
 		{ "an image on a disk is accepted", "loop", "ext4 none rw", NULL },
+		{ "so is a volume in such an image", "lvm-loop", "ext4 none rw", NULL },
 		{ "an image in memory is refused", "loop-memory", "ext4 none rw", VOLATILE },
 		{ "so is a deleted image", "loop-deleted", "ext4 none rw", VOLATILE },
 		{ "and a loop device on zram", "loop-zram", "ext4 none rw", VOLATILE },
@@ -327,6 +328,10 @@ static void test_paths(void)
 	tap_ok(is_judged("/dev/paxos-absent/disk", NULL), "an absent device is left to the caller");
 	tap_ok(is_judged(".", NULL), "so is a directory");
 	mounted = "ext4 disk rw";
+	tap_ok(is_judged("/tmp/paxos-absent.img", "below /tmp") && !symlink("/tmp", "link") &&
+	       is_judged("link/paxos-absent/kv.img", "below /tmp") && !unlink("link"),
+	       "/tmp is refused even on ext4, and through a link");
+	tap_ok(is_judged("/paxos-absent.img", NULL), "other directories are not");
 }
 
 /* Does a start on the device @name warn of @risk, and give the module @wanted, or no file? */
@@ -357,7 +362,7 @@ static void test_devices(void)
 		{ "a disk is accepted", "disk", NULL, NULL },
 		{ "zram is refused, but a start only warns", "zram", VOLATILE, NULL },
 		{ "the module writes the file of a loop device", "loop", NULL, "on-disk" },
-		{ "but not the file below a volume", "lvm-loop", NULL, NULL },
+		{ "a volume on a loop device is refused", "lvm-loop", "is a volume on a loop", NULL },
 		{ "a loop device with an offset is refused", "loop-offset", PARTIAL, NULL },
 		{ "so is a partition of a loop device", "loop-part", PARTIAL, NULL },
 		{ "and one whose file was deleted", "loop-deleted", DELETED, NULL },
@@ -411,7 +416,7 @@ static void test_start(void)
 
 int main(void)
 {
-	char directory[] = "/tmp/paxosctl-durability-XXXXXX";
+	char directory[] = "/var/tmp/paxosctl-durability-XXXXXX";
 
 	if (!mkdtemp(directory) || chdir(directory))
 		return 1;
