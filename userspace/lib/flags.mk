@@ -5,9 +5,13 @@
 # WERROR=1 turns warnings into errors.  .ci/run sets it.  It is off by default, because a new
 # compiler or C library brings new warnings, and these must not break a user's build.
 
-# CC from the environment or the command line takes precedence.
+# Expands to the compiler $1 if that is recent enough.
+if_recent = $(if $(shell printf '\043if __GNUC__ >= 16 || __clang_major__ >= 22\nyes\n\043endif\n' | \
+	$1 -E -P - 2>/dev/null),$1)
+
+# CC from the environment or the command line takes precedence.  The last two are Debian's packages.
 ifeq ($(origin CC),default)
-CC := gcc
+CC := $(or $(call if_recent,gcc),$(call if_recent,gcc-16),$(call if_recent,clang-22),gcc)
 endif
 PKG_CONFIG ?= pkg-config
 
@@ -19,9 +23,9 @@ predefined := $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null)
 fortify := $(if $(filter _FORTIFY_SOURCE,$(predefined)),,-D_FORTIFY_SOURCE=2)
 
 # Only a recipe that compiles expands this, so that make clean works with any compiler.
-recent := $(shell printf '\043if __GNUC__ >= 16 || __clang_major__ >= 22\nyes\n\043endif\n' | $(CC) -E -P -)
+recent := $(call if_recent,$(CC))
 standard = $(if $(recent),-std=gnu23,$(error the tools need GCC 16 or clang 22, but $(CC) is version \
-	$(shell $(CC) -dumpversion); put a newer one first in PATH, or set CC))
+	$(shell $(CC) -dumpversion); install clang-22, put a newer gcc first in PATH, or set CC))
 
 # Without this, GCC's initializers leave padding and the rest of a union undefined.
 zeroes := $(if $(filter __clang__,$(predefined)),,-fzero-init-padding-bits=all)

@@ -5,6 +5,11 @@
 %global python3_pkgversion 3.11
 %endif
 
+# RHEL keeps its GCC for a whole release, but updates clang.
+%if 0%{?rhel}
+%global toolchain clang
+%endif
+
 %global about %{expand:
 paxos.ko is a Linux kernel module that replicates an ordered log across hosts
 with Multi-Paxos. Acknowledged values survive crashes, power failures and
@@ -20,7 +25,11 @@ Source0:        paxos-%{version}.tar.gz
 # The module needs a 64-bit kernel.
 ExcludeArch:    %{ix86} %{arm}
 
+%if 0%{?rhel}
+BuildRequires:  clang >= 22
+%else
 BuildRequires:  gcc >= 16
+%endif
 BuildRequires:  make
 BuildRequires:  pkgconfig(blkid)
 BuildRequires:  pkgconfig(jansson)
