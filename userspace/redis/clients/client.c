@@ -9,7 +9,7 @@
 
 #include "../failover/disconnect.h"
 #include "../log/run.h"
-#include "../log/turn.h"
+#include "../server/clock.h"
 #include "../server/host.h"
 #include "../server/call.h"
 #include "client.h"
@@ -21,6 +21,10 @@
 #include "tracking.h"
 #include "transaction.h"
 #include "waiting.h"
+
+#define UNKNOWN_TEXT CLIENT_UNKNOWN " this write may or may not take effect"
+/* A command that arrives this soon after a reply may have been sent before that reply. */
+#define PIPELINED_MS 500
 
 enum kind {
 	ANSWER_REPLY,
@@ -63,7 +67,7 @@ static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int a
 
 	if (session) {
 		if (session->follows_write || (session->writing && !has_no_result(answer)))
-			session->wrote_turn = turn_number;
+			session->wrote_ms = clock_steady_ms();
 		session->follows_write = false;
 		session->writing = false;
 		session->closing = false;
@@ -110,8 +114,7 @@ static void free_answer(struct redis_ctx *ctx, void *data)
 struct client *client_block(struct redis_ctx *ctx)
 {
 	struct session *session = session_make(ctx);
-	/* Replies are sent at the end of an iteration, so the client has not seen that one yet. */
-	bool follows_write = session->wrote_turn == turn_number;
+	bool follows_write = clock_steady_ms() - session->wrote_ms < PIPELINED_MS;
 	struct redis_blocked *blocked;
 	struct client *client;
 
@@ -222,8 +225,7 @@ void client_abandon(struct client *client, const char *why)
 
 	*answer = (struct answer){
 		.kind = ANSWER_UNKNOWN,
-		.error = copy_text(formatted(CLIENT_UNKNOWN
-					     " this write may or may not take effect: %s", why)),
+		.error = copy_text(formatted(UNKNOWN_TEXT ": %s", why)),
 		.database = client->database,
 	};
 	if (client->consuming)
@@ -235,6 +237,14 @@ void client_abandon(struct client *client, const char *why)
 	client->gone = true;
 }
 
+void client_close(struct client *client)
+{
+	if (client->consuming)
+		consumers_note_hangup();
+	redis.close_client(NULL, client->id);
+	client_refuse(client, UNKNOWN_TEXT);
+}
+
 /*
  * Libraries send a command again after a close, but not after this error.  A blocking command is
  * meant to be repeated, and its worker may exit at an error.
@@ -242,12 +252,12 @@ void client_abandon(struct client *client, const char *why)
 void client_refuse_unknown(struct client *client, const char *why)
 {
 	if (client && client->waiter) {
-		consumers_note_hangup();
-		redis.close_client(NULL, client->id);
-	} else if (client && client->blocked) {
-		client_abandon(client, why);
+		client_close(client);
+		return;
 	}
-	client_refuse(client, CLIENT_UNKNOWN " this write may or may not take effect");
+	if (client && client->blocked)
+		client_abandon(client, why);
+	client_refuse(client, UNKNOWN_TEXT);
 }
 
 void client_set_writing(const struct client *client, bool writing)

@@ -40,6 +40,8 @@ void client_answer_array(struct client *client, struct redis_reply **replies, un
 void client_answer_ok(struct client *client);
 void client_answer_null_array(struct client *client);
 void client_refuse(struct client *client, const char *text);
+/* Only if its client may safely repeat the command. */
+void client_close(struct client *client);
 /* Its write may or may not take effect. */
 void client_refuse_unknown(struct client *client, const char *why);
 

@@ -50,11 +50,17 @@ void keys_unmute(void)
 	muted.events[0] = '\0';
 }
 
+static int type_of_rules_6(void)
+{
+	return redis.valkey ? REDIS_NOTIFY_PATH_HASH : REDIS_NOTIFY_BITMAP;
+}
+
 static int on_key(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key)
 {
 	int database = redis.selected_db(ctx);
 
-	if (keys_quiet || (type == REDIS_NOTIFY_ARRAY && run.rules < 3))
+	if (keys_quiet || (type == REDIS_NOTIFY_ARRAY && run.rules < 3) ||
+	    (type == type_of_rules_6() && run.rules < 6))
 		return REDIS_OK;
 	if (!keys_get_ttls)
 		tracker_event(ctx, type, event, key);
@@ -106,7 +112,8 @@ static void on_swap(struct redis_ctx *ctx, struct redis_event event, uint64_t su
 void keys_open(struct redis_ctx *ctx)
 {
 	changes_open();
-	redis.subscribe_keys(ctx, REDIS_NOTIFY_ALL | REDIS_NOTIFY_LOADED, on_key);
+	redis.subscribe_keys(ctx, REDIS_NOTIFY_ALL | REDIS_NOTIFY_LOADED | type_of_rules_6(),
+			     on_key);
 	redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_FLUSH, 1 }, on_flush);
 	redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_SWAP, 1 }, on_swap);
 }

@@ -17,7 +17,7 @@
 
 #define DUE_MS (LOG_TIMEOUT_MS + 500)	/* the kernel may still report that nothing was changed */
 #define TOO_LATE_MS 5000
-#define STALLED_MS (LOG_TIMEOUT_MS / 2)
+#define STALLED_MS 500
 
 static TAILQ_HEAD(, client) watched = TAILQ_HEAD_INITIALIZER(watched);
 static uint64_t timer;

@@ -84,7 +84,7 @@ static void keep(struct replies *replies, struct redis_reply *reply)
 	if (!limit || replies->bytes <= limit)
 		return;
 	redis.log(call_ctx, "warning",
-		  "paxos: closing a client whose replies exceed client-output-buffer-limit");
+		  "paxos: dropping replies that exceed client-output-buffer-limit");
 	while (replies->count)
 		call_free(replies->at[--replies->count]);
 	free(replies->at);
@@ -149,4 +149,8 @@ void queued_run(struct client *client, const struct queued *queued, struct reade
 	}
 	if (replies.at)
 		client_answer_array(client, replies.at, replies.count);
+	else if (count)
+		client_refuse_unknown(client, "its reply exceeds client-output-buffer-limit");
+	else
+		client_close(client);
 }

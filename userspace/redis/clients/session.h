@@ -29,8 +29,8 @@ struct session {
 	bool follows_master;	/* it has subscribed to +switch-master */
 	bool watches_sentinel;	/* or to node-redis's pattern for it */
 	bool writing, closing;	/* see client_postpone_close() */
-	bool follows_write;	/* its command is in one pipeline with an earlier write */
-	uint64_t wrote_turn;	/* when that write, or a later command of it, was answered */
+	bool follows_write;	/* its command may be in one pipeline with an earlier write */
+	int64_t wrote_ms;	/* when that write, or a later command of it, was answered */
 
 	/* Between MULTI and EXEC. */
 	bool open;

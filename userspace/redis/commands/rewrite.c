@@ -8,6 +8,7 @@
 #include "deadline.h"
 #include "review.h"
 #include "rewrite.h"
+#include "verdicts.h"
 
 static bool for_script;
 
@@ -21,6 +22,10 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 	static bool wrote;	/* this script, so that it may go on */
 	bool script = mode == CALL_SCRIPT;
 
+	/* Rules 1 leave the error for an unknown command to the server. */
+	if (run.rules < 2 && command && command->absent && command->verdict &&
+	    command->verdict->rules >= 6)
+		command = NULL;
 	wrote &= script;
 	for_script = script;
 	if (script && run.rules >= 4)

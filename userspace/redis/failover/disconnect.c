@@ -11,6 +11,7 @@
 #include "../clients/input.h"
 #include "../clients/session.h"
 #include "../clients/waiting.h"
+#include "../log/read.h"
 #include "../log/write.h"
 #include "../migrate/export.h"
 #include "../server/connections.h"
@@ -80,6 +81,7 @@ void disconnect_requesters(void)
 		connections_visit(0, mark_stale, NULL);
 		/* They would begin their timeout only when the writes before them have ended. */
 		write_refuse_unsent("this host is down");
+		read_refuse_waiting("this host is down");
 	}
 	outage.offered = false;
 	outage.spared = false;

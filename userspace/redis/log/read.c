@@ -28,7 +28,7 @@
 bool read_local;
 
 struct read {
-	struct client *client;
+	struct client *client;		/* NULL if it was refused during its barrier */
 	struct redis_string **argv;	/* NULL for a transaction */
 	int argc;
 	struct bytes rules;	/* of who asks, if it is a script */
@@ -163,6 +163,10 @@ static void run_read(struct read *read)
 
 static void run_or_hold(struct read *read)
 {
+	if (!read->client) {
+		free_read(read);
+		return;
+	}
 	if (read->argv)
 		read->ticket = expiry_before_read(read->client->database, read->argv, read->argc,
 						  read->began_ms);
@@ -212,17 +216,33 @@ void read_interrupted(void)
 	move(&asked, &fresh);
 }
 
-static void refuse_all(struct queue *queue, const char *why)
+static void refuse(struct read *read, const char *why)
 {
 	char text[256];
 
 	snprintf(text, sizeof(text), "TRYAGAIN paxos: cannot serve a consistent read: %s", why);
+	client_refuse(read->client, text);
+	read->client = NULL;
+}
+
+static void refuse_all(struct queue *queue, const char *why)
+{
 	while (queue->first) {
 		struct read *read = pop(queue);
 
-		client_refuse(read->client, text);
+		refuse(read, why);
 		free_read(read);
 	}
+}
+
+/* Those in @asked stay, so that no later read takes the barrier that is in flight for its own. */
+void read_refuse_waiting(const char *why)
+{
+	for (struct read *read = asked.first; read; read = read->next)
+		refuse(read, why);
+	refuse_all(&fresh, why);
+	refuse_all(&granted, why);
+	refuse_all(&held, why);
 }
 
 void read_denied(const char *why)

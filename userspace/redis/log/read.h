@@ -27,6 +27,8 @@ void read_all(void);
 bool read_awaits_slot(void);
 /* Fails those reads. */
 void read_refuse_granted(const char *why);
+/* Fails all reads. */
+void read_refuse_waiting(const char *why);
 /* Fails the reads that wait for the expiry of a key. */
 void read_expiry_failed(void);
 

@@ -13,7 +13,6 @@
 #include "../clients/state.h"
 #include "../clients/waiting.h"
 
-uint64_t turn_number = 1;
 static bool awake, again;
 
 static void flush(void)
@@ -43,7 +42,6 @@ void turn_has_work(void)
 static void on_loop(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
 {
 	awake = sub == REDIS_LOOP_AFTER_SLEEP;
-	turn_number += awake;
 	if (awake)
 		input_after_poll();
 	else

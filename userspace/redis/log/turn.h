@@ -6,9 +6,6 @@
 
 /* At the end of each turn of the event loop all that came in it is sent, together. */
 void turn_open(struct redis_ctx *ctx);
-/* Counts the iterations of the event loop, from 1. */
-extern uint64_t turn_number;
-
 /* There is something to send. */
 void turn_has_work(void);
 

@@ -69,6 +69,9 @@ static void enqueue(struct client *client, struct bytes *operation)
 	expiry_before_write(operation);
 	if (rules_finalized()) {
 		word |= rules_flags() | profile_attach(operation);
+		/* An older module must recognize a switch, or it would miss all later writes. */
+		if ((word & OPERATION_KIND) == OPERATION_SWITCH)
+			word &= ~OPERATION_RULES_6;
 		write_u32(operation->at, word);
 	}
 	error = outbox_add(&write_outbox, ENTRY_BATCH, operation->at, operation->size, client);

@@ -90,6 +90,8 @@ enum redis_notify {
 	REDIS_NOTIFY_EXPIRED = 1 << 8,
 	REDIS_NOTIFY_LOADED = 1 << 12,
 	REDIS_NOTIFY_NEW = 1 << 14,
+	REDIS_NOTIFY_PATH_HASH = 1 << 15,	/* only on Valkey */
+	REDIS_NOTIFY_BITMAP = 1 << 18,		/* only on Redis */
 	REDIS_NOTIFY_ARRAY = 1 << 23,
 	REDIS_NOTIFY_ALL = 0x7fc | 1 << 13 | REDIS_NOTIFY_ARRAY,	/* but misses, and LOADED */
 };
