@@ -270,7 +270,7 @@ all_nodes_restart() {
 # As the guide advises for a mistaken hold.
 long_minimum_is_ended() {
 	serve 1 a --min-hold 7200 -- true && exits a 0 && kill_job a && sleep "$takeover" &&
-		refuses 1 '' lock 2 -n --min-hold 0 kv x -- true && hold_ends
+		refuses 1 'no hold on lock x to end' lock 2 -w 1 --min-hold 0 kv x -- true && hold_ends
 }
 
 hold_ends() { lock 1 -w 2 --min-hold 0 kv x -- true && lock 2 -w 1 kv x -- true; }
@@ -283,6 +283,11 @@ waiting_keeper_is_ended() {
 running_job_keeps_its_lock() {
 	serve 1 a --min-hold 7200 && starts a && refuses 1 '' lock 1 -w 2 --min-hold 0 kv x -- true &&
 		launch 2 b && moves_within 2000 b a signal TERM a
+}
+
+# After a minute, a request makes the holder prove that it runs.
+long_job_causes_no_mail() {
+	launch 1 a && starts a && sleep 62 && is '' eval 'in_cgroup b cron_job 2 2>&1'
 }
 
 stop_during_a_hold_is_reported() {
@@ -552,7 +557,8 @@ waiting_scenario "also a SIGKILL, and a restart of the node" minimum_survives re
 scenario "also a restart of all nodes" minimum_survives all_nodes_restart
 scenario "a hold of hours outlasts its keeper, and --min-hold 0 on its host ends it" long_minimum_is_ended
 quick_scenario "that also ends a keeper that waits" waiting_keeper_is_ended
-scenario "but not a job that runs" running_job_keeps_its_lock
+scenario "a job that is skipped because another still runs prints nothing" long_job_causes_no_mail
+scenario "--min-hold 0 does not end a job that runs" running_job_keeps_its_lock
 waiting_scenario "a stop during a hold warns, and so does a job that is then skipped" stop_during_a_hold_is_reported
 quick_scenario "a move ends --min-hold" move_ends_the_minimum
 scenario "it also outlasts the kill of a leftover process" minimum_survives_the_fence

@@ -18,6 +18,7 @@
 
 #define HOLD_FD_MIN 10		/* shell scripts use the lower numbers */
 #define RELEASE_WAIT_US 100000
+#define REFUTE_WAIT_US 1000000
 
 static int table_full(const struct lock_request *request)
 {
@@ -49,18 +50,29 @@ static int refused(const struct lock_request *request, int device, int error)
 	return fail(EXIT_REFUSED, "cannot request lock %s: %s", request->name, why);
 }
 
-/* Like flock(1), this is silent by default, because cron mails any output. */
-static int conflict(const struct lock_request *request, int device)
+/* A holder that runs refutes a challenge within a few commits, and this request may have made one. */
+static void warn_if_abandoned(const struct lock_request *request, int device)
 {
-	const struct paxos_lock_detail *holder = NULL;
+	uint64_t end_us = now_us() + REFUTE_WAIT_US;
+	const struct paxos_lock_detail *holder;
 	struct lock_queue queue;
 
-	if (!lock_queue_read(device, &queue))
-		holder = lock_queue_find(&queue, request->name, 0, 0);
-	/* No host may be running the command. */
-	if (holder && holder->entry.flags & PAXOS_LOCK_CHALLENGED)
-		warning("lock %s is held for node %u, which has stopped or failed, and is free within %.0f s",
-			request->name, holder->entry.node, lock_eviction_s(&holder->entry));
+	while (!lock_queue_read(device, &queue) &&
+	       (holder = lock_queue_find(&queue, request->name, 0, 0)) &&
+	       holder->entry.flags & PAXOS_LOCK_CHALLENGED) {
+		if (now_us() >= end_us) {
+			warning("lock %s is held for node %u, which has stopped or failed, and is free within %.0f s",
+				request->name, holder->entry.node, lock_eviction_s(&holder->entry));
+			return;
+		}
+		process_poll(&(struct pollfd) { device, POLLIN, 0 }, 1, end_us);
+	}
+}
+
+/* Like flock(1), this is silent if a host runs the command, because cron mails any output. */
+static int conflict(const struct lock_request *request, int device)
+{
+	warn_if_abandoned(request, device);
 	if (request->verbose || settings.json)
 		fail(request->conflict_code, "lock %s of group %s is held by another command",
 		     request->name, request->group);
@@ -223,6 +235,22 @@ static int check_disk(const struct lock_request *request)
 		    request->name, request->group, request->group);
 }
 
+static void end_hold(const struct lock_request *request, int device)
+{
+	const struct paxos_lock_detail *holder;
+	struct lock_queue queue;
+
+	if (!ioctl(device, PAXOS_LOCK_LINGER, &(uint32_t){ 0 }))
+		return;
+	if (errno == EPERM)
+		warning("only root can end the hold on lock %s", request->name);
+	else if (request->wait_ms && !lock_queue_read(device, &queue) &&
+		 (holder = lock_queue_find(&queue, request->name, 0, 0)) &&
+		 (pid_t)holder->pid != getpid())
+		warning("this host has no hold on lock %s to end; waiting for node %u",
+			request->name, holder->entry.node);
+}
+
 int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 {
 	const struct lock_request *request = attempt->request;
@@ -247,9 +275,8 @@ int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 	fd = ioctl(device, PAXOS_LOCK_ACQUIRE, &acquire);
 	if (fd < 0)
 		return refused(request, device, errno);
-	if (request->ends_hold && ioctl(device, PAXOS_LOCK_LINGER, &(uint32_t){ 0 }) &&
-	    errno == EPERM)
-		warning("only root can end the hold on lock %s", request->name);
+	if (request->ends_hold)
+		end_hold(request, device);
 	/* The keeper may be stopped already, so the grant itself must start the deadline. */
 	if (lock_is_supervised(request))
 		stop_feed(device, lock_feed_ms(request));
