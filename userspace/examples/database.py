@@ -194,6 +194,9 @@ class Database(paxos.DiskStateMachine[str]):
         if self.stale:
             create_durably(self.doubt)
         self.doubted = os.path.exists(self.doubt)
+        if self.doubted and not self.stale:
+            print(f"database: {self.doubt} exists, so another host must confirm the rows:"
+                  ' see "A stale index" in python.md', file=sys.stderr)
         for index in sorted(self.stale):
             print(f"database: the index {index} is stale, so another host must confirm the rows:"
                   ' see "A stale index" in python.md', file=sys.stderr)
