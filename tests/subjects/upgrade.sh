@@ -21,6 +21,8 @@ part ci samples 80 - "Stored data of every release opens whole, and can be used.
 part release store 60 history "The newest release writes a set of samples that opens." stores_samples
 part release finalize 60 history "Finalizing an older log format under load and after trims; the released paxosctl on a wide log." \
 	beside_releases finalize
+part release reads 500 history "Barriers stay linearizable through faults beside the previous release." \
+	beside_releases mixed-reads
 part release refused 25 history "A host of 0.7.0 is refused with advice, with and without a key, and works after its upgrade." \
 	beside_releases refused
 part release hosts 300 history "A rolling upgrade under load, a rollback and a finalization on three guests." \
