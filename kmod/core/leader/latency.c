@@ -14,6 +14,7 @@
 
 #define PERIOD_US	250000u		/* a period lasts at least this long, and has a sample */
 #define SMALL_BYTES	16384u		/* a disk needs little time to transfer such a write */
+#define SLOWEST_MB_PER_S 8u		/* a longer write must have waited for something else */
 #define SLOW_PERIODS	3u
 #define HOLD_US		30000000ull	/* see extend_slow_hold(); doubles with each strike */
 #define STRIKES_MAX	5u
@@ -172,13 +173,15 @@ static void track_peak(struct paxos_replica *r)
 	l->peak_until_us = r->now_us + PAXOS_PHASE_1_WRITES * l->peak_us;
 }
 
+/* A disk whose latency rises under a lasting load makes no small write that would show it. */
 static void record_writes(struct paxos_latency *l, u32 mean_us)
 {
+	u64 bytes = port_div(l->bytes, l->writes);
 	u32 small_us = l->write_us - l->transfer_us;
-	bool small = !small_us || l->bytes <= l->writes * SMALL_BYTES;
 
 	l->write_us = mean_us;
-	l->transfer_us = small ? 0 : mean_us - port_min(mean_us, small_us);
+	l->transfer_us = !small_us || bytes <= SMALL_BYTES ? 0 :
+			 port_min(mean_us - port_min(mean_us, small_us), bytes / SLOWEST_MB_PER_S);
 }
 
 /*
