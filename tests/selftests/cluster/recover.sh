@@ -34,15 +34,16 @@ older_key() {
 }
 
 refusals_change_nothing() {
-	local incarnation
+	local incarnation home
+	home=$(realpath /tmp/host1)
 	incarnation=$(field 1 incarnation) && stop_node 2 && echo data >/tmp/host1/taken &&
 		refuses 1 "To go back to the backup" recover 1 $saved/log --force &&
 		refuses 2 "already exists" recover 1 $saved/log --to /tmp/host1/taken --force &&
 		refuses 5 "cannot open" recover 1 $saved/log --to /dev/mistyped --force &&
 		refuses 2 "use a blank device" recover 1 $saved/log --to "$(disk_of 2)" --force &&
-		mount --bind /tmp/host1 /tmp/host1 && mount -o remount,bind,ro /tmp/host1 || return
+		mount --bind "$home" "$home" && mount -o remount,bind,ro "$home" || return
 	refuses 2 "cannot rewrite" recover 1 --force || incarnation=
-	umount /tmp/host1 && is "$incarnation" field 1 incarnation
+	umount "$home" && is "$incarnation" field 1 incarnation
 }
 
 second_recovery() {

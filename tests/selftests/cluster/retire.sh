@@ -63,7 +63,7 @@ links() {
 	alone --size 16M && stop_node 1 && mkdir /tmp/host1/store &&
 		mv $journal "$(key_of 1)" /tmp/host1/store &&
 		ln -s /tmp/host1/store/kv.journal $journal && ln -s store/kv.key "$(key_of 1)" &&
-		refuses 0 "skipping /tmp/host1/store/kv.key" retire 1 --force &&
+		refuses 0 "skipping $(realpath /tmp/host1)/store/kv.key" retire 1 --force &&
 		on 1 create "$(conf 1)" 10.1.0.1 --size 16M && retire 1 --force
 }
 
