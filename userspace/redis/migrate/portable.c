@@ -152,11 +152,11 @@ static uint8_t *allocate(struct conversion *job, uint64_t size)
 	return memory;
 }
 
-/* Every server has liblzf, either built in or as a shared library.  Frees @packed. */
+/* Every server has liblzf, which Redis 8.12 replaces with a faster version.  Frees @packed. */
 static uint8_t *decompress(struct conversion *job, uint8_t *packed, size_t packed_size, size_t size)
 {
 	unsigned int (*lzf)(const void *from, size_t from_size, void *to, size_t to_size) =
-		dlsym(RTLD_DEFAULT, "lzf_decompress");
+		dlsym(RTLD_DEFAULT, "lzf_decompress2") ?: dlsym(RTLD_DEFAULT, "lzf_decompress");
 	uint8_t *data = allocate(job, size);
 
 	if (!lzf)
