@@ -362,7 +362,7 @@ static void test_devices(void)
 		{ "a disk is accepted", "disk", NULL, NULL },
 		{ "zram is refused, but a start only warns", "zram", VOLATILE, NULL },
 		{ "the module writes the file of a loop device", "loop", NULL, "on-disk" },
-		{ "a volume on a loop device is refused", "lvm-loop", "is a volume on a loop", NULL },
+		{ "a volume on a loop is refused", "lvm-loop", "is a volume on a loop", NULL },
 		{ "a loop device with an offset is refused", "loop-offset", PARTIAL, NULL },
 		{ "so is a partition of a loop device", "loop-part", PARTIAL, NULL },
 		{ "and one whose file was deleted", "loop-deleted", DELETED, NULL },

@@ -41,7 +41,7 @@ reads_are_current() {
 	touch /tmp/enough && wait "${clients[@]}" && netem 3 off || return
 	echo "# $(cat /tmp/reads?? | wc -l) reads" >&"$notes"
 	for from in /tmp/reads??; do (($(wc -l <"$from") >= 30)) || status=1; done
-	is "" awk '$4 < $2' /tmp/reads?? && agree && return $status
+	is "" echo "$(awk '$4 < $2' /tmp/reads??)" && agree && return $status
 }
 
 exec {notes}>&1

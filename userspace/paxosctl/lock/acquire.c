@@ -50,7 +50,7 @@ static int refused(const struct lock_request *request, int device, int error)
 	return fail(EXIT_REFUSED, "cannot request lock %s: %s", request->name, why);
 }
 
-/* A holder that runs refutes a challenge within a few commits, and this request may have made one. */
+/* This request may have made a challenge, which a live holder refutes within a few commits. */
 static void warn_if_abandoned(const struct lock_request *request, int device)
 {
 	uint64_t end_us = now_us() + REFUTE_WAIT_US;
@@ -242,11 +242,14 @@ static void end_hold(const struct lock_request *request, int device)
 
 	if (!ioctl(device, PAXOS_LOCK_LINGER, &(uint32_t){ 0 }))
 		return;
-	if (errno == EPERM)
+	if (errno == EPERM) {
 		warning("only root can end the hold on lock %s", request->name);
-	else if (request->wait_ms && !lock_queue_read(device, &queue) &&
-		 (holder = lock_queue_find(&queue, request->name, 0, 0)) &&
-		 (pid_t)holder->pid != getpid())
+		return;
+	}
+	if (!request->wait_ms || lock_queue_read(device, &queue))
+		return;
+	holder = lock_queue_find(&queue, request->name, 0, 0);
+	if (holder && (pid_t)holder->pid != getpid())
 		warning("this host has no hold on lock %s to end; waiting for node %u",
 			request->name, holder->entry.node);
 }

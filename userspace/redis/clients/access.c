@@ -223,9 +223,9 @@ static const char *rules_of(struct redis_reply *line, const char *kind, const ch
 static void put_role(struct bytes *text, struct redis_reply *all, const char *name, size_t size)
 {
 	for (size_t i = 0; i < redis.reply_length(all); i++) {
-		const char *end, *rest;
-		const char *first = rules_of(redis.reply_element(all, i), "role ", name, size, &end);
+		const char *first, *end, *rest;
 
+		first = rules_of(redis.reply_element(all, i), "role ", name, size, &end);
 		if (!first)
 			continue;
 		rest = memmem(first, end - first, " (", 2) ?: end;

@@ -22,6 +22,7 @@ struct client {
 	bool consuming;		/* consumers.c has proposed its operation */
 	bool gone;		/* abandoned, or disconnected during a blocking command */
 	int64_t arrived_ms;	/* nonzero while it is on the list of overdue.c */
+
 	TAILQ_ENTRY(client) watched;
 	struct waiter *waiter;	/* of waiting.c, if its command may wait */
 	struct exec *exec;	/* of transaction.c, for EXEC or a batch */
