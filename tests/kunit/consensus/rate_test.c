@@ -159,9 +159,16 @@ static void only_a_healthy_member_that_lags_halves_the_pipeline(struct kunit *te
 {
 	struct paxos_replica *r = leader(test);
 	struct paxos_peer *peer = &r->peer[C];
-	/* One window, and those of a round trip and of one and a half heartbeats. */
+	/* One window, that of a round trip, and those since its report. */
+	u32 recent = 3 * PAXOS_WINDOW;
 	u32 explained = (2 + 3 * paxos_heartbeat_us(r) / 2 / RTT_US) * PAXOS_WINDOW;
 
+	peer->heard_us = r->now_us;
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, recent), 4 * PAXOS_WINDOW);
+	peer->heard_us = r->now_us;
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, recent + 1), 2 * PAXOS_WINDOW);
+	/* Silence explains no more than one and a half heartbeats. */
+	r->now_us += 2 * paxos_heartbeat_us(r);
 	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, explained), 4 * PAXOS_WINDOW);
 	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, explained + 1), 2 * PAXOS_WINDOW);
 	KUNIT_EXPECT_FALSE(test, paxos_pipeline_wants_wide(r));
