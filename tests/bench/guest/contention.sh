@@ -35,9 +35,16 @@ record_shares() { # case seconds
 	sleep 0.2
 }
 
+# The engines have a higher priority than processes, and would starve them on the saturated CPU.
+in_real_time() { # command...
+	chrt -f -p 1 $BASHPID >/dev/null
+	"$@"
+	chrt -o -p 0 $BASHPID >/dev/null
+}
+
 record_wait() { # case command...
 	local ms
-	ms=$(wait_ms "${@:2}")
+	ms=$(in_real_time wait_ms "${@:2}")
 	echo "{\"ms\":$ms}" | record "$1"
 }
 
@@ -49,7 +56,7 @@ record_values() { # case node...
 }
 
 saturate() { # case node...
-	start_streams "${@:2}"
+	in_real_time start_streams "${@:2}"
 	sleep 0.4
 	repeat record_shares "$1" 1
 }
