@@ -15,7 +15,7 @@ all_serve() {
 }
 
 starts() {
-	group_for_servers && serve_all && comes_true 20 is 5 about 1 rules_version &&
+	group_for_servers && serve_all && has_newest_rules &&
 		rc 1 acl setuser app on '>secret' '~app:*' +@all -@admin
 }
 
@@ -145,7 +145,7 @@ done
 warns_of_missing_server() {
 	fresh_group && serve 1 && serve 2 && sleep 115 &&
 		comes_true 60 eval 'px 3 status kv | grep "no server answers on node 3"' &&
-		is OK rc 1 paxos.finalize 5 force && comes_true 10 lacks "no server answers" px 3 status kv
+		is OK rc 1 paxos.finalize 6 force && comes_true 10 lacks "no server answers" px 3 status kv
 }
 
 begin_redis "a third host that was not made a tie-breaker"

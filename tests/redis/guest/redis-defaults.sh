@@ -23,8 +23,8 @@ link_fails() { # leader seconds: of host 2, which returns in the background
 	{ sleep "$2" && plug_in 2; } &
 }
 
-counts_once() { # leader seconds
-	link_fails "$@" && is :1 resend 'INCR key' 2 2 && wait && sleep 6 && is 1 rc 1 get key
+counts_once() { # leader seconds reply
+	link_fails "$1" "$2" && resend 'INCR key' 2 2 | grep -E "^($3)" && wait && sleep 6 && is 1 rc 1 get key
 }
 
 keeps_newer_value() { # leader seconds
@@ -35,10 +35,8 @@ keeps_newer_value() { # leader seconds
 begin_redis "a link fails"
 ok "three servers start" eval 'fresh_group && serve_all'
 for leading in 1 2; do
-	for seconds in 2 4; do
-		ok "INCR counts once if the link fails for $seconds s, and host $leading leads" \
-			counts_once $leading $seconds
-	done
+	ok "INCR succeeds once if the link fails for 2 s, and host $leading leads" counts_once $leading 2 ':1$'
+	ok "it counts once after 4 s, when its outcome may be unknown" counts_once $leading 4 ':1$|-UNKNOWN'
 	for seconds in 3 6; do
 		ok "an older SET replaces no newer one after $seconds s" keeps_newer_value $leading $seconds
 	done

@@ -90,7 +90,7 @@ advice_revives_the_group() {
 
 begin_redis "two servers and a tie-breaker"
 ok "the new group gets the current rules" eval 'servers="1 2" && group_for_servers && serve_all &&
-	comes_true 20 is 5 about 1 rules_version && writes 1'
+	has_newest_rules && writes 1'
 ok "status names an entry that crashes both servers" crash_is_named
 ok "a mistyped position is refused" typo_is_refused
 ok "its advice revives them" advice_revives_the_group

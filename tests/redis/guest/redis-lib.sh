@@ -63,6 +63,8 @@ kill_server() { # node
 # INFO paxos of a node: one field.
 about() { rc "$1" info paxos | tr -d '\r' | sed -n "s/^paxos_$2://p"; }
 
+has_newest_rules() { comes_true 20 is 6 about 1 rules_version; }
+
 trimmed_past() { [ "$(field "$1" first)" -gt "$2" ]; } # node slot
 
 # SAVE is refused while the server saves in the background, for example for a peer.

@@ -33,7 +33,7 @@ expires_token_after_reboot() {
 
 begin_redis "two servers and a tie-breaker"
 servers="1 2"
-ok "they start" eval 'group_for_servers && serve_all && comes_true 20 is 5 about 1 rules_version && sleep 1'
+ok "they start" eval 'group_for_servers && serve_all && has_newest_rules && sleep 1'
 ok "a fast clock ends no key after a start in a partition" fast_server_is_partitioned
 ok "nor while the other server runs without answering" fast_server_has_a_silent_peer
 ok "a lone server returns no expired key after a reboot" expires_token_after_reboot kill_server 2

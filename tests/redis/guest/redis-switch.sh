@@ -30,7 +30,7 @@ nothing_is_lost() {
 
 stop_writers() { touch /tmp/enough && wait; }
 
-starts() { group_for_servers && serve_all && comes_true 20 is 5 about 1 rules_version; }
+starts() { group_for_servers && serve_all && has_newest_rules; }
 is_healthy() { comes_true 60 is OK rc "$1" paxos.health || { redis_log "$1"; return 1; }; } # node
 stands_by() { comes_true 30 refuses 0 standby rc "$1" paxos.health; } # node
 serve_newer() { serve "$1" env PATH="/$product/bin:$PATH"; } # node

@@ -8,7 +8,7 @@
 
 servers="1 2"
 
-starts() { group_for_servers && serve_all && comes_true 20 is 5 about 1 rules_version && sleep 1; }
+starts() { group_for_servers && serve_all && has_newest_rules && sleep 1; }
 
 # Afterwards the token is 6 s old.
 misses_token() {
