@@ -12,6 +12,7 @@
 #include "../log/write.h"
 #include "../server/clock.h"
 #include "../server/timer.h"
+#include "../snapshot/guard.h"
 #include "consumers.h"
 #include "overdue.h"
 
@@ -37,7 +38,7 @@ void overdue_forget(struct client *client)
 
 static void give_up(struct client *client)
 {
-	static const char why[] = "this host could not commit in time";
+	const char *why = guard_reason() ?: "this host could not commit in time";
 
 	consumers_refuse_held(why);
 	write_refuse_unsent(why);
