@@ -10,7 +10,7 @@ patience_s=3           # the timeout of a caller that is timed
 producers=()
 
 # begin_contended small|large VOTERS [HOSTS]: a new group that node 1 leads, for lines of 64 bytes or
-# 32 KiB.  The small lines get slower disks and links, because they would saturate the one CPU.
+# 32 KiB.  The small lines get slower disks and links, but still saturate the one CPU.
 begin_contended() {
 	local disk_us=8000 link=(delay 2ms) journal=${journal:-32M}
 	line_bytes=64 contended_hosts=${3:-$2}
@@ -33,6 +33,14 @@ add_stopped_learner() {
 	paxosctl format "$(disk_of 4)" --cluster "$(field 1 cluster)" --node 4 --join --size 64M \
 		--force >/dev/null && start_node 4 3 && px 1 member add kv 4 "$(address 4)" >/dev/null &&
 		px 4 -t 30 wait kv ready >/dev/null && stop_node 4
+}
+
+# The engines have a higher priority than processes, and would starve them on a saturated CPU.
+in_real_time() { # command...
+	local status=0
+	chrt -f -p 1 $BASHPID >/dev/null && "$@" || status=$?
+	chrt -o -p 0 $BASHPID >/dev/null
+	return $status
 }
 
 stream_input() { # stream

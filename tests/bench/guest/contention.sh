@@ -35,13 +35,6 @@ record_shares() { # case seconds
 	sleep 0.2
 }
 
-# The engines have a higher priority than processes, and would starve them on the saturated CPU.
-in_real_time() { # command...
-	chrt -f -p 1 $BASHPID >/dev/null
-	"$@"
-	chrt -o -p 0 $BASHPID >/dev/null
-}
-
 record_wait() { # case command...
 	local ms
 	ms=$(in_real_time wait_ms "${@:2}")

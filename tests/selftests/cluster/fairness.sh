@@ -64,7 +64,16 @@ queue_values() {
 
 short_stream() { lines_of short 768 | px "$1" -t 3 propose kv --lines; } # node
 
-backlog_remains() { (($(chosen 1) < $1)); } # slot
+# overtakes_user MS COMMAND...: the command ends in time, and before the backlog of a user.
+overtakes_user() {
+	local first status=0
+	first=$(chosen 1)
+	queue_values 48 setpriv-full --reuid 65534 --regid $users --clear-groups
+	is $((48 * 256)) echo "$count" && within "$@" && (($(chosen 1) < first + count)) || status=1
+	px 1 -t 3 wait kv chosen $((first + count)) >/dev/null
+	kill "$backlog"
+	return $status
+}
 
 # batches STREAMS NODE...: so many streams on each node submit 16 values at once, and none fails.
 batches() {
@@ -83,10 +92,10 @@ for node in 1 2 3 4 5; do stop_node $node; done 2>/dev/null
 security=--insecure options="--gid $users"
 
 echo "# between hosts"
-begin_contended small 5
-start_streams 2 2 2 3 3 3 4 4 4 5 5 5
-sleep 0.3
-watch_streams 0.4
+journal=64M begin_contended small 5
+in_real_time start_streams 2 2 2 3 3 3 4 4 4 5 5 5
+sleep 0.4
+watch_streams 0.8
 ok "twelve streams on four followers get equal shares, and waste no slots" equal_shares {10..21}
 ok "a value on the leader does not wait for them" within 500 single_value 1
 ok "nor does a value on a busy follower" within 500 single_value 2
@@ -95,7 +104,7 @@ ok "each stream's lines are in the log once and in order" once_and_in_order {10.
 end_contended
 
 echo "# small values on one host"
-begin_contended small 3
+journal=64M begin_contended small 3
 start_streams 2 2 2 2 2 2 2
 sleep 0.1
 ok "a stream times out in the queue" impatient_stream 2 17
@@ -113,13 +122,9 @@ ok "paxos_propose() does not wait for them" within 120 kernel_value 1
 ok "nor does another callback" within 120 kernel_callback 1
 ok "the flood has had no error" in_rivals 1 flood 0
 
-first=$(chosen 1)
-queue_values 48 setpriv-full --reuid 65534 --regid $users --clear-groups
-ok "an unprivileged user queues values on 48 sockets" is $((48 * 256)) echo "$count"
-ok "paxos_propose() does not wait for them" within 120 kernel_value 1
-ok "one stream of root gets as many slots as all of them" within 300 short_stream 1
-ok "the user's backlog has lasted" backlog_remains $((first + count))
-kill "$backlog"
+ok "paxos_propose() does not wait for an unprivileged user's values on 48 sockets" \
+	in_real_time overtakes_user 120 kernel_value 1
+ok "one stream of root gets as many slots as all of them" in_real_time overtakes_user 300 short_stream 1
 end_contended
 
 echo "# more client ids than the group remembers"
