@@ -78,7 +78,10 @@ take_memory() {
 	# The first 16 MiB are for nobody but the reserves.
 	echo 1 1 1 1 1 >$vm/lowmem_reserve_ratio
 	echo 3 >$vm/drop_caches
-	echo $(((($(free_kb) >> 10) - spare - dirty) / 2)) >$vm/nr_hugepages
+	# Twice, because the allocation can release pages that did not count as free.
+	for _ in 1 2; do
+		echo $(($(<$vm/nr_hugepages) + (($(free_kb) >> 10) - spare - dirty) / 2)) >$vm/nr_hugepages
+	done
 }
 
 # Nothing is written back until it is asked for, not even of a disk that the kernel knows
