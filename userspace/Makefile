@@ -163,7 +163,7 @@ check check-units check-files: $(tool) lib $(tests)
 completions = bash:$(datadir)/bash-completion/completions/paxosctl zsh:$(zshdir)/_paxosctl \
 	fish:$(datadir)/fish/vendor_completions.d/paxosctl.fish
 
-examples := Makefile $(notdir $(wildcard examples/*.c examples/*.py)) \
+examples := Makefile $(notdir $(wildcard examples/*.c examples/*.py examples/*.md)) \
 	module/Makefile module/Kbuild module/paxos_blocklist.c module/paxos_follow.c \
 	module/paxos_tail.c
 update_cache = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(LDCONFIG))

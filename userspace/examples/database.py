@@ -22,7 +22,7 @@ foreign keys, and refuse AUTOINCREMENT, dates and random numbers. When all hosts
 send {"upgrade": true} to one of them; see older-versions.md. That cannot be undone. The read
 "PRAGMA foreign_key_check" lists old rows that violate a key.
 
-python.md says what to do with a damaged database, and how to upgrade SQLite and Python.
+database.md says what to do with a damaged database, and how to upgrade SQLite and Python.
 """
 
 import asyncio
@@ -61,7 +61,7 @@ MIGRATIONS = {
     3: "CREATE TRIGGER _clients BEFORE INSERT ON _clients WHEN new.version < 3"
        " BEGIN SELECT RAISE(ABORT, 'the database needs a newer database.py'); END"}
 REFUSED_BY_VERSION_1 = r'{"error": "(not authorized|the statement is not deterministic)'
-FAILS_ON_INDEX = 'the write fails on a stale index: see "A stale index" in python.md'
+FAILS_ON_INDEX = 'the write fails on a stale index: see "A stale index" in database.md'
 # The complaints of PRAGMA integrity_check about a well-formed index that does not match its table.
 STALE_INDEX = (r"(?s)(?:row \d+ (?:missing|values differ) from|wrong # of entries in|non-unique"
                r" entry in) index (.*)|index (.*) stores an imprecise floating-point value")
@@ -196,10 +196,10 @@ class Database(paxos.DiskStateMachine[str]):
         self.doubted = os.path.exists(self.doubt)
         if self.doubted and not self.stale:
             print(f"database: {self.doubt} exists, so another host must confirm the rows:"
-                  ' see "A stale index" in python.md', file=sys.stderr)
+                  ' see "A stale index" in database.md', file=sys.stderr)
         for index in sorted(self.stale):
             print(f"database: the index {index} is stale, so another host must confirm the rows:"
-                  ' see "A stale index" in python.md', file=sys.stderr)
+                  ' see "A stale index" in database.md', file=sys.stderr)
 
     def remove_doubt(self) -> None:
         self.doubted = False

@@ -24,7 +24,7 @@ wanted() { # prefix
 			".$1"/lib/pkgconfig/libpaxos{,-testing}.pc)
 		$(printf '%s\n' python/paxos/*.py python/paxos/py.typed |
 			sed "s,^python,.$(python_directory "$1"),")
-		$(printf '%s\n' examples/{Makefile,*.c,*.py,module/{Makefile,Kbuild,paxos_{blocklist,follow,tail}.c}} |
+		$(printf '%s\n' examples/{Makefile,*.c,*.md,*.py,module/{Makefile,Kbuild,paxos_{blocklist,follow,tail}.c}} |
 			sed "s,^,.$1/share/doc/paxos/,")
 		.$1/share/man/man3/libpaxos.3
 		.$1/share/man/man3/libpaxos-testing.3
