@@ -5,7 +5,7 @@
 
 part ci first-steps 50 docs "The commands in the README, the tutorial and the main procedures work." \
 	with_module stock tests/acceptance/docs/run introduction use-the-log create-a-group add-a-node \
-	replace-a-dead-host plain/recover-from-a-lost-majority tutorial samples
+	replace-a-dead-host recovery/one-disk tutorial samples
 part release guides 225 docs "The commands in the README and all guides work." guide_commands
 part release applications 60 docs "The recovery procedures keep the data of libpaxos, Redis and locks." \
 	with_module stock tests/acceptance/docs/run --applications

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # The situation in which each documented procedure starts, and what must hold afterwards.
-# A scene is named after its section's heading. By default it starts and ends with a healthy
-# group on hosts 1 to 3.
+# A scene is named after its section's heading, or its case of the recovery. By default it starts
+# and ends with a healthy group on hosts 1 to 3.
 . /docs/hosts.sh
 
 reusable=false		# the previous scene left nodes 1 to 3 working
@@ -20,20 +20,23 @@ trim_without_host3() {
 		propose_hello && on_each "1 2" 'paxosctl trim kv 1400' && on 3 'paxosctl up kv'
 }
 
-# Each host loses the batch of a different slot, and the next one, which has its parity.
+# Hosts 1 and 2 each lose the batch of a different slot, and the next one, which has its parity.
 damage_disks() {
 	local host slot batch
 	for slot in a b c d e f; do
 		on 1 "paxosctl propose kv $slot" || return
 	done
 	sleep 0.5 && on_each "1 2 3" 'paxosctl down kv' || return
-	for host in 1 2 3; do
+	for host in 1 2; do
 		slot=$((hello + 2 * host - 1))
 		batch=$(on "$host" 'paxosctl inspect /dev/vdb --records' |
 			sed -n "s/^batch .* at \([0-9]*\): [a-z]* slot $slot,.*/\1/p" | head -n 1)
 		on "$host" "dd if=/dev/zero of=/dev/vdb bs=4k count=2 seek=$((batch / 4096))" || return
 	done
 }
+
+# Host 2 remains, and the guide has the reader move its application's files aside.
+lose_host3() { note_key && lose_disk 3 && on 2 'stop_application && rm -rf /srv/data'; }
 
 # Host 2 runs from a disk image that lacks its latest start.
 restore_old_image() {
@@ -69,15 +72,12 @@ before() { # scene [application]
 	case $1 in
 	replace-a-dead-host) lose_disk 2 && sleep 4 ;;
 	replace-a-disk) restore_old_image ;;
-	recover-from-a-lost-majority) note_key && lose_disk 2 && lose_disk 3 ;;
-	recover-from-damaged-disks)
-		# The guide has the reader move the application's files aside.
-		note_key && damage_disks && on_each "2 3" 'stop_application && rm -rf /srv/data' ;;
+	recovery/one-disk) lose_disk 2 && lose_host3 ;;
+	recovery/merge) damage_disks && lose_host3 ;;
+	recovery/backup) on 1 'paxosctl backup kv kv.backup' && lose_disk 1 && lose_disk 2 && lose_host3 ;;
 	read-the-status) on_each "2 3" 'paxosctl down kv' && sleep 4 ;;
 	trim-the-log) fill_journals ;;
 	install-a-snapshot) trim_without_host3 && sleep 4 ;;
-	restore-a-backup-of-the-log)
-		on 1 'paxosctl backup kv kv.backup' && lose_disk 1 && lose_disk 2 && lose_disk 3 ;;
 	rotate-the-key) old_key=$(key_id) ;;
 	esac
 }
@@ -182,7 +182,7 @@ is_deleted() {
 	[ -z "$(on_each "1 2 3" 'paxosctl -b group list; ls /etc/paxos')" ] && new_group && works "1 2 3"
 }
 
-after() { # scene [plain]
+after() { # scene
 	reusable=false
 	case $1 in
 	tutorial)
@@ -206,12 +206,9 @@ after() { # scene [plain]
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;
 	replace-a-disk) works "1 2 3" && on 2 'paxosctl -j status kv | grep \"node\":4' ;;
-	recover-from-a-lost-majority) works "1 4 5" && has_new_key && rm /hosts/1/node1.img ;;
-	restore-a-backup-of-the-log) works "1 2 3" && rm /hosts/1/kv.backup ;;
-	recover-from-damaged-disks)
-		# The commands for a plain log leave the key to the numbered steps.
-		{ [ "${2-}" = plain ] || has_new_key; } && works "1 2 3" &&
-			on_each "2 3" 'test ! -e /srv/kv.img' && rm /hosts/?/node?.img ;;
+	recovery/*)
+		works "1 2 4" && has_new_key && on 2 'test ! -e /srv/kv.img' &&
+			rm -f /hosts/?/{node?.img,kv.backup} ;;
 	rotate-the-key) within_20s is_rotated && works "1 2 3" && key_id ;;
 	enable-encryption) works "1 2 3" && key_id ;;
 	create-a-group | trim-the-log) propose_hello && works "1 2 3" && reusable=true ;;
