@@ -89,6 +89,10 @@ tests/test_%: tests/test_%.o build/tool.a $(library)
 
 $(addprefix tests/test_,application bench commands learn log top up watch): tests/fake_ipc.o
 
+# A test gets a shared fake by including its header.
+including = $(basename $(shell grep -ls '^.include "$1.h"' tests/test_*.c))
+$(call including,fake_clock): tests/fake_clock.o
+
 # Code that parses untrusted input is tested with sanitizers.
 -include ../tests/kunit/user/sanitize.mk
 SANITIZE := -O1 -g1 -U_FORTIFY_SOURCE $(sanitizers)
@@ -138,11 +142,13 @@ tests/test_copy: build/san_test_copy.o build/san_cluster.o build/sanitized.a bui
 tests/test_salvage: $(salvage_test)
 	$(link_test) $(SANITIZE)
 
+fakes := tests/fake_clock.o tests/fake_ipc.o
+
 # For tests/*.mutants: the functions of the mutated file replace the originals.
 build/salvage-mutant: build/salvage-mutant.c $(salvage_test)
 	$(link_test) $(SANITIZE) $(CPPFLAGS) -Ipaxosctl/recover -w
 
-build/application-mutant: build/application-mutant.c tests/test_application.o tests/fake_ipc.o \
+build/application-mutant: build/application-mutant.c tests/test_application.o $(fakes) \
 	build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/health -w
 
@@ -151,7 +157,7 @@ log_mutant_flags := -Ipaxosctl/log -Ipaxosctl/cli -Ipaxosctl/health -w
 build/log-mutant-pipeline: build/log-mutant.c tests/test_pipeline.o build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) $(log_mutant_flags)
 
-build/log-mutant-%: build/log-mutant.c tests/test_%.o tests/fake_ipc.o build/tool.a $(library)
+build/log-mutant-%: build/log-mutant.c tests/test_%.o $(fakes) build/tool.a $(library)
 	$(link_test) $(CPPFLAGS) $(log_mutant_flags)
 
 check check-units: selected += $(tests)

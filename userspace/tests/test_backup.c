@@ -10,15 +10,18 @@
 #include "captured.h"
 #include "cli/connection.h"
 #include "cli/file.h"
+#include "cli/output.h"
 #include "disk/layout.h"
 #include "disk/loop.h"
 #include "health/queued.h"
 #include "recover/copy.h"
 #include "recover/procedures.h"
+#include "fake_clock.h"
 #include "tap.h"
 
 #define BARRIER	20	/* the newest acknowledged slot */
 #define ROUNDS	3	/* until the timeout */
+#define COPY_MS	10000
 
 static const struct layout layout = {
 	.device_size = PAXOS_DEVICE_MIN, .ring_size = PAXOS_RING_MIN,
@@ -62,7 +65,7 @@ static const struct example *example;
 static int journal;
 
 static struct {
-	unsigned int rounds, copies;
+	unsigned int copies;
 	uint64_t through;
 	bool committed;
 } seen;
@@ -95,16 +98,6 @@ int queued_await(const struct queued *, int, struct ipc_result *result)
 	*result = example->diverged || example->no_quorum ?
 		  (struct ipc_result) { .error = EHOSTUNREACH } :
 		  (struct ipc_result) { .slot = BARRIER };
-	return 0;
-}
-
-bool queued_is_over(const struct queued *)
-{
-	return ++seen.rounds >= ROUNDS;
-}
-
-int usleep(useconds_t)
-{
 	return 0;
 }
 
@@ -143,6 +136,7 @@ int copy_prepare(int, const struct paxos_super *, uint64_t)
 
 int copy_journal(struct copy *copy)
 {
+	fake_clock.us += COPY_MS * 1000;
 	seen.copies++;
 	seen.through = copy->through;
 	copy->super = *copy->from->super;
@@ -154,6 +148,7 @@ int copy_journal(struct copy *copy)
 
 int main(void)
 {
+	settings.timeout_ms = ROUNDS * COPY_MS;
 	journal = memfd_create("journal", MFD_CLOEXEC);
 	assert(!super_write(journal, &layout));
 	for (example = examples; example < examples + ARRAY_SIZE(examples); example++) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /* When a membership change counts as being in effect already, for --idempotent. */
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "captured.h"
 #include "cli/output.h"
 #include "enroll/goal.h"
+#include "fake_clock.h"
 #include "tap.h"
 
 static const struct state {
@@ -18,19 +18,6 @@ static const struct state {
 	{ "and not before", 10, 5000, 4998, EXIT_UNKNOWN },
 	{ "a status from before the configuration proves nothing", 900, 500, 899, EXIT_UNKNOWN },
 }, *state;
-
-static uint64_t clock_us;
-
-uint64_t now_us(void)
-{
-	return clock_us;
-}
-
-int usleep(useconds_t us)
-{
-	clock_us += us;
-	return 0;
-}
 
 int ipc_status(struct ipc *, const char *, struct ipc_status *status)
 {

@@ -14,6 +14,7 @@
 
 #include "application/table.h"
 #include "config/marker.h"
+#include "fake_clock.h"
 #include "line.h"
 #include "lock/floating.h"
 #include "lock/guard.h"
@@ -35,21 +36,19 @@ static struct scene {
 static struct lock_request request;
 static struct lock_report report;
 static struct lock_attempt attempt = { .request = &request, .report = &report, .device = -1 };
-static uint64_t clock_us;
 static uint32_t fed_ms;
 static bool terminated;
 static char *events;		/* shared with the child */
 
 #define note(...) snprintf(events + strlen(events), EVENTS_MAX - strlen(events), __VA_ARGS__)
 
-uint64_t now_us(void) { return clock_us; }
 int guard_start(struct lock_attempt *unused) { return EXIT_DONE; }
 int lock_cgroup_enter(const struct lock_cgroup *cgroup, int fd) { return EXIT_DONE; }
 int process_detach(const char *name, const int *keep, size_t count) { return 0; }
 int process_open(pid_t pid) { return memfd_create("pidfd", 0); }
-bool process_has_exited(int pidfd) { return terminated || clock_us >= EXIT_US; }
+bool process_has_exited(int pidfd) { return terminated || fake_clock.us >= EXIT_US; }
 bool cgroup_await_empty(int fd, int timeout_ms) { return process_has_exited(-1); }
-bool marker_exists(const struct marker *marker) { return scene.standby && clock_us >= EVENT_US; }
+bool marker_exists(const struct marker *) { return scene.standby && fake_clock.us >= EVENT_US; }
 int note_post(const char *group, const char *lock, enum note_kind kind, uint16_t to) { return -1; }
 
 /* A service manager ends the keeper's wait for --min-hold at once. */
@@ -86,7 +85,7 @@ int lock_queue_read(int device, struct lock_queue *queue)
 	};
 
 	queue->head = (struct paxos_lock_table) {
-		.count = scene.move && clock_us >= EVENT_US ? 4 : 2, .node = 1,
+		.count = scene.move && fake_clock.us >= EVENT_US ? 4 : 2, .node = 1,
 	};
 	memcpy(queue->row, rows, sizeof(rows));
 	return 0;
@@ -125,8 +124,8 @@ ssize_t send(int fd, const void *message, size_t size, int flags)
 void process_poll(struct pollfd *fds, size_t count, uint64_t due_us)
 {
 	if (!run_waiter() && !terminated)
-		clock_us += SECOND;
-	if (clock_us > EXIT_US)
+		fake_clock.us += SECOND;
+	if (fake_clock.us > EXIT_US)
 		abort();
 }
 

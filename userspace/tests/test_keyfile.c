@@ -9,22 +9,17 @@
 #include "captured.h"
 #include "cli/output.h"
 #include "config/keyfile.h"
+#include "fake_clock.h"
 #include "tap.h"
 
 static void (*handler)(void);
-static unsigned int handlers, sleeps;
+static unsigned int handlers;
 static uint8_t key[PAXOS_KEY_SIZE];
 
 int atexit(void (*function)(void))
 {
 	handler = function;
 	handlers++;
-	return 0;
-}
-
-int usleep(useconds_t)
-{
-	sleeps++;
 	return 0;
 }
 
@@ -49,9 +44,9 @@ int main(void)
 	       key[PAXOS_KEY_SIZE - 1] == 2, "a key is decoded from base64");
 	tap_ok(read_key("AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA==\n") == EXIT_USAGE &&
 	       strstr(printed, "does not contain a valid key"), "one of 31 bytes is refused");
-	tap_ok(handlers == 1, "one exit handler serves all keys");
+	tap_ok(handlers == 1 && !fake_clock.us, "one exit handler serves all keys");
 	if (handler)
 		handler();
-	tap_ok(sleeps == 1, "it sleeps, so that the kernel overwrites the saved registers");
+	tap_ok(fake_clock.us, "it sleeps, so that the kernel overwrites the saved registers");
 	return tap_done();
 }

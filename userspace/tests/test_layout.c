@@ -15,6 +15,7 @@
 #include "disk/device.h"
 #include "disk/layout.h"
 #include "cli/file.h"
+#include "fake_clock.h"
 #include "tap.h"
 
 #include "../../kmod/core/restore.h"
@@ -40,13 +41,6 @@ static const struct layout layout = {
 	.voters = 3,
 	.voter = { 1, 2, 300 },
 };
-
-static uint64_t clock_us, clock_step_us;
-
-uint64_t now_us(void)
-{
-	return clock_us += clock_step_us;
-}
 
 static bool write_device(void)
 {
@@ -229,12 +223,12 @@ static bool slow_format_prints(bool json)
 	if (!disk || !errors || dup2(fileno(errors), STDERR_FILENO) < 0)
 		abort();
 	settings.json = json;
-	clock_step_us = 60 * 1000000;
+	fake_clock.step_us = 60 * 1000000;
 	progress_start(&progress, "formatting", RING_SIZE);
 	if (stamp_ring(fileno(disk), &layout, &progress))
 		abort();
 	progress_end(&progress);
-	clock_step_us = 0;
+	fake_clock.step_us = 0;
 	settings.json = false;
 	printed = lseek(STDERR_FILENO, 0, SEEK_END) > 0;
 	dup2(saved, STDERR_FILENO);

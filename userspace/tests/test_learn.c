@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../paxosctl/log/learn.c"
+#include "fake_clock.h"
 #include "tap.h"
 
 #define STEPS_LOST 64
@@ -290,6 +291,7 @@ int main(void)
 		[0 ... STEPS_LOST - 1] = { -EAGAIN, 0, 0, 0, 0, 0 },
 	};
 
+	fake_clock.us = 1;	/* learn takes 0 for no time at all */
 	tap_ok(follows((struct learn) { 0 }, once, "3 4 5 ", 0),
 	       "without --from it starts at the first there is");
 	tap_ok(follows((struct learn) { .cursor = 4 }, once, "4 5 ", 0),

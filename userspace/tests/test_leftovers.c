@@ -3,6 +3,7 @@
 #include "application/table.h"
 #include "captured.h"
 #include "commands.h"
+#include "fake_clock.h"
 #include "line.h"
 #include "lock/keeper.h"
 #include "tap.h"
@@ -15,7 +16,6 @@
 static bool gives_up;
 static uint64_t waited_ms;
 
-uint64_t now_us(void) { return 0; }
 int lock_cgroup_create(struct lock_cgroup *cgroup, bool nested) { return EXIT_DONE; }
 void lock_cgroup_remove(struct lock_cgroup *cgroup) { }
 int cgroup_move_to(int fd) { return 0; }

@@ -10,11 +10,11 @@
 #include <sys/mman.h>
 #include <sys/param.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "../lib/machine/machine.h"
 #include "commands.h"
+#include "fake_clock.h"
 #include "line.h"
 #include "tap.h"
 
@@ -22,6 +22,8 @@
 
 #define TEXT_MAX 4096
 #define SECOND 1000000ull
+#define START_US (100 * SECOND)
+#define ELAPSED_US (fake_clock.us - START_US)
 #define NO_REPLY 9999
 #define NOON_MS 1741953600000	/* 2025-03-14 12:00 UTC */
 #define LOG_ID "01000000-0000-0000-0000-000000000000"
@@ -71,14 +73,11 @@ static struct ipc_status node;
 static struct ipc_result replies[16];
 static unsigned int reply_count, input_polls;
 static int input_pipe[2], send_error;
-static uint64_t elapsed_us, stream_id;
+static uint64_t stream_id;
 static char *calls;		/* shared with the child */
 
 #define note(...) snprintf(calls + strlen(calls), TEXT_MAX - strlen(calls), __VA_ARGS__)
 
-uint64_t now_us(void) { return 100 * SECOND + elapsed_us; }
-int usleep(useconds_t us) { return (elapsed_us += us) > 100 * SECOND ? raise(SIGKILL) : 0; }
-int nanosleep(const struct timespec *t, struct timespec *left) { return usleep(t->tv_nsec / 1000); }
 int isatty(int fd) { return scene.terminals >> fd & 1; }
 unsigned int alarm(unsigned int seconds) { return !note("alarm "); }
 
@@ -106,10 +105,10 @@ int fake_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 	return -1;
 }
 
-static bool is_down(void) { return elapsed_us > SECOND / 2 && elapsed_us < scene.down_s * SECOND; }
-static uint64_t delivered(void) { return strlen(scene.log) - (elapsed_us < scene.late_s * SECOND); }
+static bool is_down(void) { return ELAPSED_US > SECOND / 2 && ELAPSED_US < scene.down_s * SECOND; }
+static uint64_t delivered(void) { return strlen(scene.log) - (ELAPSED_US < scene.late_s * SECOND); }
 
-void ipc_free(struct ipc *ipc) { note("close after %llu s", elapsed_us / SECOND); }
+void ipc_free(struct ipc *ipc) { note("close after %llu s", ELAPSED_US / SECOND); }
 int ipc_fd(struct ipc *ipc) { return -1; }
 bool ipc_reconnect(struct ipc *ipc) { return false; }
 int ipc_results_again(struct ipc *ipc) { return !note("again "); }
@@ -131,8 +130,8 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 	status->delivered = delivered();
 	if (scene.late_format && delivered() == strlen(scene.log))
 		status->log_format = scene.late_format;
-	status->state_ms += elapsed_us / 1000;
-	if (scene.change_ms && elapsed_us >= scene.change_ms * 1000)
+	status->state_ms += ELAPSED_US / 1000;
+	if (scene.change_ms && ELAPSED_US >= scene.change_ms * 1000)
 		status->state = scene.next_state;
 	return is_down() ? -ENOENT : 0;
 }
@@ -259,12 +258,14 @@ static void run_child(const char *text, int output)
 		close(input_pipe[1]);
 	stdout = fdopen(dup2(output, STDOUT_FILENO), "w");
 	dup2(output, STDERR_FILENO);
+	fake_clock = (struct fake_clock) { START_US, .alarm = abort };
+	fake_clock.alarm_us = START_US + 100 * SECOND;
 	line_split(&line, text);
 	unused = dup(STDIN_FILENO);
 	close(unused);
 	code = command_line(line.count, line.word, false);
 	if (scene.timed)
-		note("%llu s", elapsed_us / SECOND);
+		note("%llu s", ELAPSED_US / SECOND);
 	/* A batch continues, so the command must leave the descriptors as they were. */
 	exit(scene.later || dup(STDIN_FILENO) == unused ? code : 99);
 }

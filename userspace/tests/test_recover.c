@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* paxosctl recover stops a running node only after every check has passed.  The host is a fake. */
-#include <poll.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -12,6 +11,7 @@
 #include "enroll/node.h"
 #include "group/groups.h"
 #include "inspect/inspect.h"
+#include "fake_clock.h"
 #include "line.h"
 #include "recover/procedures.h"
 #include "recover/salvage.h"
@@ -110,11 +110,6 @@ int group_read_keys(struct ipc_group_add *)
 int group_check_module(struct ipc *, const struct ipc_group_add *)
 {
 	return EXIT_DONE;
-}
-
-int poll(struct pollfd *, nfds_t, int)
-{
-	return 0;
 }
 
 int node_look(const struct conf *, struct ipc_status *status, bool *running)

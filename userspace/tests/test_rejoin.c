@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How long a procedure waits for a node that it has restarted. */
 #include <string.h>
-#include <unistd.h>
 
 #include "captured.h"
 #include "cli/output.h"
 #include "enroll/node.h"
 #include "group/groups.h"
+#include "fake_clock.h"
 #include "tap.h"
 
 #define ELECTION_MS 1000
@@ -32,23 +32,10 @@ static const struct outcome {
 	{ "an error ends the wait and is returned", CHANGE_MS, .code = EXIT_REFUSED },
 }, *outcome;
 
-static uint64_t clock_us;
-
-uint64_t now_us(void)
-{
-	return clock_us;
-}
-
-int usleep(useconds_t us)
-{
-	clock_us += us;
-	return 0;
-}
-
 int node_look(const struct conf *, struct ipc_status *status, bool *running)
 {
 	*running = true;
-	if (clock_us < CHANGE_MS * 1000)
+	if (fake_clock.us < CHANGE_MS * 1000)
 		return EXIT_DONE;
 	*running = !outcome->stopped;
 	status->state = outcome->state ?: status->state;
@@ -69,11 +56,11 @@ int main(void)
 		int code;
 
 		outcome = &outcomes[i];
-		clock_us = 0;
+		fake_clock.us = 0;
 		capture();
 		code = node_rejoin(&conf, &status);
 		release();
-		tap_ok(code == outcome->code && clock_us == outcome->waited_ms * 1000,
+		tap_ok(code == outcome->code && fake_clock.us == outcome->waited_ms * 1000,
 		       outcome->name);
 	}
 	tap_ok(strstr(printed, "rejoin: waiting until"), "the wait is announced");

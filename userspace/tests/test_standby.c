@@ -6,6 +6,7 @@
 #include "captured.h"
 #include "commands.h"
 #include "config/marker.h"
+#include "fake_clock.h"
 #include "line.h"
 #include "lock/process.h"
 #include "lock/request.h"
@@ -24,12 +25,10 @@ static const struct paxos_lock_detail holding[] = {
 	{ .entry = { "a~standby", 4, 0, 1, PAXOS_LOCK_NOTE } },
 };
 
-static uint64_t clock_ms;
 static uint64_t hand_over_ms;	/* when the table changes from @holding to @resting */
 static bool on_standby;
 
-uint64_t now_us(void) { return clock_ms * 1000; }
-void process_poll(struct pollfd *fds, size_t count, uint64_t due_us) { clock_ms += 1000; }
+void process_poll(struct pollfd *fds, size_t count, uint64_t due_us) { sleep(1); }
 struct ipc *ipc_get(int *code) { return NULL; }
 bool marker_exists(const struct marker *marker) { return on_standby; }
 
@@ -48,7 +47,7 @@ int marker_remove(const struct marker *marker)
 int lock_queue_read(int device, struct lock_queue *queue)
 {
 	queue->head = (struct paxos_lock_table) { .count = 2, .node = 1 };
-	memcpy(queue->row, clock_ms < hand_over_ms ? holding : resting, sizeof(holding));
+	memcpy(queue->row, now_us() / 1000 < hand_over_ms ? holding : resting, sizeof(holding));
 	return 0;
 }
 
@@ -84,12 +83,12 @@ int main(void)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		int code;
 
-		clock_ms = 0;
+		fake_clock.us = 0;
 		hand_over_ms = cases[i].hand_over_ms;
 		capture();
 		code = line_run(&standby_command, cases[i].line);
 		release();
-		tap_ok(code == cases[i].code && clock_ms == cases[i].took_ms &&
+		tap_ok(code == cases[i].code && now_us() == cases[i].took_ms * 1000 &&
 		       strstr(printed, cases[i].text) &&
 		       on_standby == !strstr(cases[i].line, "off"), cases[i].name);
 	}
