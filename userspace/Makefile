@@ -87,11 +87,10 @@ link_test = $(CC) $(CFLAGS) $(LDFLAGS) -Wl,--allow-multiple-definition -o $@ \
 tests/test_%: tests/test_%.o build/tool.a $(library)
 	$(link_test)
 
-$(addprefix tests/test_,application bench commands learn log top up watch): tests/fake_ipc.o
-
 # A test gets a shared fake by including its header.
 including = $(basename $(shell grep -ls '^.include "$1.h"' tests/test_*.c))
 $(call including,fake_clock): tests/fake_clock.o
+$(call including,fake_node): tests/fake_node.o
 
 # Code that parses untrusted input is tested with sanitizers.
 -include ../tests/kunit/user/sanitize.mk
@@ -142,7 +141,7 @@ tests/test_copy: build/san_test_copy.o build/san_cluster.o build/sanitized.a bui
 tests/test_salvage: $(salvage_test)
 	$(link_test) $(SANITIZE)
 
-fakes := tests/fake_clock.o tests/fake_ipc.o
+fakes := tests/fake_clock.o tests/fake_node.o
 
 # For tests/*.mutants: the functions of the mutated file replace the originals.
 build/salvage-mutant: build/salvage-mutant.c $(salvage_test)

@@ -8,15 +8,14 @@
 
 #include "application/application.h"
 #include "captured.h"
-#include "cli/connection.h"
 #include "cli/file.h"
 #include "cli/output.h"
 #include "disk/layout.h"
 #include "disk/loop.h"
-#include "health/queued.h"
 #include "recover/copy.h"
 #include "recover/procedures.h"
 #include "fake_clock.h"
+#include "fake_node.h"
 #include "tap.h"
 
 #define BARRIER	20	/* the newest acknowledged slot */
@@ -70,35 +69,19 @@ static struct {
 	bool committed;
 } seen;
 
-/* ---- the fake node ---- */
+/* ---- the node ---- */
 
-struct ipc *ipc_get(int *)
+static void store_replies(void)
 {
-	return (struct ipc *)&seen;
-}
-
-int ipc_status(struct ipc *, const char *, struct ipc_status *status)
-{
-	*status = (struct ipc_status) {
-		.group = "kv", .node = 1, .first = 1, .durable = BARRIER - example->lag,
+	fake.status = (struct ipc_status) {
+		.node = 1, .first = 1, .durable = BARRIER - example->lag,
 		.reason_code = example->diverged ? PAXOS_REASON_HISTORY_DIFFERS : 0,
 	};
-	memcpy(status->cluster, layout.cluster, sizeof(layout.cluster));
-	snprintf(status->device, sizeof(status->device), "/proc/self/fd/%d", journal);
-	return 0;
-}
-
-int ipc_barrier(struct ipc *, const char *, uint32_t)
-{
-	return 0;
-}
-
-int queued_await(const struct queued *, int, struct ipc_result *result)
-{
-	*result = example->diverged || example->no_quorum ?
-		  (struct ipc_result) { .error = EHOSTUNREACH } :
-		  (struct ipc_result) { .slot = BARRIER };
-	return 0;
+	memcpy(fake.status.cluster, layout.cluster, sizeof(layout.cluster));
+	sprintf(fake.status.device, "/proc/self/fd/%d", journal);
+	fake.result = example->diverged || example->no_quorum ?
+		      (struct ipc_result) { .error = EHOSTUNREACH } :
+		      (struct ipc_result) { .slot = BARRIER };
 }
 
 bool application_next(const struct ipc_status *, struct application *app)
@@ -155,6 +138,7 @@ int main(void)
 		int code;
 
 		memset(&seen, 0, sizeof(seen));
+		store_replies();
 		capture();
 		code = backup_journal("kv", "/nonexistent/backup",
 				      example->diverged || example->no_quorum);

@@ -3,6 +3,7 @@
  * bench against a kernel that is scripted below ipc.h: it answers after a while, stalls,
  * fails, refuses, or keeps answers until it is asked again.
  */
+#include <assert.h>
 #include <errno.h>
 #include <math.h>
 #include <stdlib.h>
@@ -15,6 +16,7 @@
 #include "bench/load.h"
 #include "captured.h"
 #include "commands.h"
+#include "fake_node.h"
 #include "line.h"
 #include "cli/output.h"
 #include "tap.h"
@@ -42,7 +44,6 @@ static struct {
 	int refuse;		/* a negative errno of every message */
 	uint64_t refuse_from;	/* from this proposal on */
 	bool silent;		/* answers only those who ask again */
-	bool missing;		/* no such group */
 
 	uint64_t first_us;
 	uint64_t seen;
@@ -76,22 +77,6 @@ void ipc_free(struct ipc *ipc)
 struct ipc *ipc_get(int *code)
 {
 	return sockets[0].open ? &sockets[0] : ipc_open(code, NULL);
-}
-
-int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
-{
-	(void)ipc;
-	(void)group;
-	*status = (struct ipc_status) { .node = 1, .reason = "no quorum: hears 1 of 3" };
-	return kernel.missing ? -ENOENT : 0;
-}
-
-int ipc_await(struct ipc *ipc, struct ipc_result *result, int timeout_ms)
-{
-	(void)ipc;
-	(void)result;
-	(void)timeout_ms;
-	abort();
 }
 
 int ipc_fd(struct ipc *ipc)
@@ -224,6 +209,7 @@ static int run(const char *line)
 	capture();
 	code = line_run(&bench_command, forced);
 	release();
+	assert(!fake.awaits);	/* --force needs no barrier */
 	return code;
 }
 
@@ -295,9 +281,9 @@ static void test_wrong_lines(void)
 		holds(code == EXIT_USAGE && strstr(printed, wrong[i].text) && !kernel.seen, code,
 		      wrong[i].line);
 	}
-	kernel.missing = true;
+	fake.status_error = -ENOENT;
 	holds(run("nope") == EXIT_MISSING && !kernel.seen, EXIT_MISSING, "no such group");
-	kernel.missing = false;
+	fake.status_error = 0;
 }
 
 static void test_closed_loop(void)
@@ -444,6 +430,7 @@ static void test_plot(void)
 
 int main(void)
 {
+	fake.status = (struct ipc_status) { .node = 1, .reason = "no quorum: hears 1 of 3" };
 	test_latency();
 	test_wrong_lines();
 	test_closed_loop();

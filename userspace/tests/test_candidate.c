@@ -1,29 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /* The warning about an address in the log at which a peer does not answer. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "captured.h"
 #include "cli/output.h"
 #include "config/candidate.h"
+#include "fake_node.h"
 #include "tap.h"
 
 /* The election timeout is 0, so nothing is waited for. */
 static struct ipc_status status = { .group = "kv", .peers = 1, .peer = { { .node = 2 } } };
-
-int ipc_peer_list(struct ipc *, const char *, struct ipc_peer **list, unsigned int *count)
-{
-	*list = must(malloc(sizeof(**list)));
-	**list = status.peer[0];
-	*count = 1;
-	return 0;
-}
 
 static bool warns(uint8_t health, const char *recorded)
 {
 	status.peer->health = health;
 	address_parse("10.0.0.2:7400", &status.peer->address);
 	address_parse(recorded, &status.peer->recorded);
+	fake.peer[0] = status.peer[0];
+	fake.peers = 1;
 	capture();
 	candidate_check_records(NULL, &status);
 	release();

@@ -3,6 +3,7 @@
 #include "../paxosctl/enroll/create.c"
 
 #include "captured.h"
+#include "fake_node.h"
 #include "tap.h"
 
 /* Seed 0 is listed, and answers as node 1.  Seed 1 is the sender. */
@@ -20,15 +21,6 @@ static bool sender_gives(uint16_t node, bool has_key, int wanted, const char *te
 		return true;
 	printf("# exit %d, printed: %s\n", code, printed);
 	return false;
-}
-
-static struct ipc_status own_node;
-static int own_error;
-
-int ipc_status(struct ipc *, const char *, struct ipc_status *status)
-{
-	*status = own_node;
-	return own_error;
 }
 
 union address host_wildcard(const struct host *, const struct conf_peer *, unsigned int)
@@ -93,7 +85,7 @@ static void test_non_members(void)
 		.roster.members = 1,
 	};
 	union address *listed = &host.list.peer[1].address, other;
-	struct ipc_peer *peer = own_node.peer;
+	struct ipc_peer *peer = fake.status.peer;
 
 	address_parse("10.0.0.1:7400", &host.list.peer[0].address);
 	address_parse("10.0.0.3:7400", &other);
@@ -106,16 +98,16 @@ static void test_non_members(void)
 	tap_ok(!warns(&host), "a member does not");
 
 	host.roster.members = 0;
-	own_node = (struct ipc_status) { .voters = 2, .peers = 1 };
+	fake.status = (struct ipc_status) { .voters = 2, .peers = 1 };
 	*peer = (struct ipc_peer) { .member = true, .first = other };
 	peer[1].member = true;		/* beyond the end of the list */
 	tap_ok(warns(&host), "if no member answers, this host's node is consulted");
-	own_error = -ENOENT;
+	fake.status_error = -ENOENT;
 	tap_ok(!warns(&host), "unless it is stopped");
-	own_error = 0;
-	own_node.voters = 0;
+	fake.status_error = 0;
+	fake.status.voters = 0;
 	tap_ok(!warns(&host), "or knows no members yet");
-	own_node.voters = 2;
+	fake.status.voters = 2;
 	peer->first.family = 0;
 	tap_ok(!warns(&host), "a member without an address may be any host");
 	peer->first = *listed;

@@ -7,35 +7,8 @@
 #include "bench/filler.h"
 #include "captured.h"
 #include "cli/output.h"
-#include "log/barrier.h"
+#include "fake_node.h"
 #include "tap.h"
-
-#pragma GCC diagnostic ignored "-Wunused-parameter"
-
-static const char *only_value;	/* in slot 1 */
-
-int barrier_catch_up(struct ipc *ipc, const char *group, struct ipc_status *status)
-{
-	status->delivered = !!only_value;
-	return EXIT_DONE;
-}
-
-int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
-	      const struct ipc_reader *reader)
-{
-	const struct ipc_entry entry = {
-		.slot = 1, .type = PAXOS_ENTRY_VALUE, .value = only_value,
-		.length = strlen(only_value),
-	};
-
-	return reader->head(reader->context, &(struct ipc_log) { .first = 1 }) ?:
-	       reader->entry(reader->context, &entry);
-}
-
-const char *ipc_error_text(struct ipc *ipc, int error)
-{
-	return strerror(-error);
-}
 
 static bool counts_to(size_t size, unsigned int steps, const char *expected)
 {
@@ -109,7 +82,13 @@ static void test_logs(void)
 
 		status = (struct ipc_status) { .group = "kv", .first = 1, .locks = cases[i].locks };
 		strcpy(status.device, cases[i].device);
-		only_value = cases[i].value;
+		status.delivered = !!cases[i].value;
+		fake.status = status;
+		fake.log.first = 1;
+		fake.entry = (struct ipc_entry) {
+			.slot = status.delivered, .type = PAXOS_ENTRY_VALUE,
+			.value = cases[i].value, .length = strlen(cases[i].value ?: ""),
+		};
 		capture();
 		code = filler_check_log(NULL, &status);
 		release();

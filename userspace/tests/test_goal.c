@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* When a membership change counts as being in effect already, for --idempotent. */
-#include <stdlib.h>
-
 #include "captured.h"
 #include "cli/output.h"
 #include "enroll/goal.h"
 #include "fake_clock.h"
+#include "fake_node.h"
 #include "tap.h"
 
 static const struct state {
@@ -19,45 +18,23 @@ static const struct state {
 	{ "a status from before the configuration proves nothing", 900, 500, 899, EXIT_UNKNOWN },
 }, *state;
 
-int ipc_status(struct ipc *, const char *, struct ipc_status *status)
-{
-	*status = (struct ipc_status) {
-		.state = PAXOS_STATE_OK, .governs = state->governs, .delivered = state->delivered,
-	};
-	return 0;
-}
-
-int ipc_member_list(struct ipc *, const char *, struct ipc_peer **list, unsigned int *count,
-		    uint64_t *slot)
-{
-	*list = must(calloc(1, sizeof(**list)));
-	**list = (struct ipc_peer) { .node = 2, .voter = true };
-	*count = 1;
-	*slot = state->slot;
-	return 0;
-}
-
-int ipc_barrier(struct ipc *, const char *, uint32_t)
-{
-	return 0;
-}
-
-int ipc_await(struct ipc *, struct ipc_result *result, int)
-{
-	*result = (struct ipc_result) { .slot = 1 };
-	return 0;
-}
-
 int main(void)
 {
 	const struct ipc_member_change change = { .op = PAXOS_MEMBER_PROMOTE, .node = 2 };
 
+	fake = (struct fake_node) {
+		.status.state = PAXOS_STATE_OK, .result.slot = 1,
+		.members = 1, .member = { { .node = 2, .voter = true } },
+	};
 	for (state = states; state < states + sizeof(states) / sizeof(states[0]); state++) {
 		struct queued queued;
 		uint64_t slot;
 		bool holds;
 		int code;
 
+		fake.status.governs = state->governs;
+		fake.status.delivered = state->delivered;
+		fake.members_slot = state->slot;
 		queued_start(&queued, NULL, "kv", 200);
 		capture();
 		code = goal_check(&queued, &change, &holds, &slot);

@@ -9,37 +9,16 @@
 #include "enroll/plan.h"
 #include "group/groups.h"
 #include "health/wait.h"
+#include "fake_node.h"
 #include "line.h"
 #include "tap.h"
 
 static struct host host;
-static struct kernel {
-	struct ipc_status status;
-	int status_error, joining_error;
-	int readiness;			/* the exit status of a wait */
-	bool joining;
-} kernel;
-
-int ipc_status(struct ipc *, const char *, struct ipc_status *status)
-{
-	*status = kernel.status;
-	return kernel.status_error;
-}
-
-int ipc_set_joining(struct ipc *, const char *, bool joining, uint16_t)
-{
-	kernel.joining = joining;
-	return kernel.joining_error;
-}
-
-const char *ipc_error_text(struct ipc *, int error)
-{
-	return strerror(-error);
-}
+static int readiness;		/* the exit status of a wait */
 
 int wait_for(struct ipc *, const char *, const char *, int, struct ipc_status *)
 {
-	return kernel.readiness;
+	return readiness;
 }
 
 int durability_require(const char *path, const char *)
@@ -60,7 +39,8 @@ int group_check_module(struct ipc *, const struct ipc_group_add *)
 
 static void reset(void)
 {
-	kernel = (struct kernel) { .status.node = 1 };
+	fake = (struct fake_node) { .status.node = 1 };
+	readiness = EXIT_DONE;
 	host = (struct host) {
 		.conf = {
 			.path = "kv.conf", .group = "kv",
@@ -137,7 +117,7 @@ static void test_set_up(void)
 	const struct layout layout = { .cluster = { 1 }, .node = 1 };
 
 	reset();
-	kernel.status_error = -ENOENT;
+	fake.status_error = -ENOENT;
 	tap_ok(gives(host_set_up(&host, &layout, NULL, 0, "which is old"), EXIT_REFUSED,
 		     "/no/disk is in memory"), "a disk that is to be formatted must be durable");
 }
@@ -146,35 +126,36 @@ static void test_promotion(void)
 {
 	reset();
 	host.roster.answer.flags = PAXOS_JOIN_ABLE;
-	tap_ok(gives(plan_promotion(&host), EXIT_DONE, NULL) && kernel.joining,
+	tap_ok(gives(plan_promotion(&host), EXIT_DONE, NULL) &&
+	       !strcmp(fake.request, "joining kv 1"),
 	       "a node records that it is to be promoted");
-	kernel.joining_error = -EPERM;
+	fake.error = -EPERM;
 	tap_ok(gives(plan_promotion(&host), EXIT_REFUSED, strerror(EPERM)),
 	       "a failure to record it is reported");
 }
 
 static void test_finish(void)
 {
-	struct ipc_stray *stray = &kernel.status.stray[PAXOS_STRAY_CLUSTER - 1];
+	struct ipc_stray *stray = &fake.status.stray[PAXOS_STRAY_CLUSTER - 1];
 
 	reset();
-	kernel.status.state = PAXOS_STATE_OK;
+	fake.status.state = PAXOS_STATE_OK;
 	tap_ok(gives(host_finish(&host), EXIT_DONE, "group kv: this host is node 1, a learner"),
 	       "the result names the node and its role");
-	kernel.readiness = EXIT_UNKNOWN;
+	readiness = EXIT_UNKNOWN;
 	tap_ok(gives(host_finish(&host), EXIT_UNKNOWN, NULL), "the node has to become ready");
-	kernel.status.state = PAXOS_STATE_NO_QUORUM;
+	fake.status.state = PAXOS_STATE_NO_QUORUM;
 	tap_ok(gives(host_finish(&host), EXIT_DONE, "is node 1"), "unless it lacks a quorum");
-	kernel.status.reason_code = PAXOS_REASON_BOOTSTRAP_MISMATCH;
+	fake.status.reason_code = PAXOS_REASON_BOOTSTRAP_MISMATCH;
 	tap_ok(gives(host_finish(&host), EXIT_UNHEALTHY, "created with different lists"),
 	       "different lists of hosts are an error");
-	kernel.status.reason_code = 0;
-	kernel.status.state = PAXOS_STATE_UNCONFIRMED;
+	fake.status.reason_code = 0;
+	fake.status.state = PAXOS_STATE_UNCONFIRMED;
 	stray->count = 1;
 	address_parse("10.0.0.9:7400", &stray->address);
 	tap_ok(gives(host_finish(&host), EXIT_DONE, "10.0.0.9:7400 belongs to another cluster"),
 	       "an unconfirmed node names a sender of another cluster");
-	kernel.status_error = -ENOENT;
+	fake.status_error = -ENOENT;
 	tap_ok(gives(host_finish(&host), EXIT_MISSING, strerror(ENOENT)),
 	       "a node that has disappeared is an error");
 }

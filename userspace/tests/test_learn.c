@@ -2,13 +2,14 @@
 /*
  * Following the log against a scripted kernel: whatever each dump does, the
  * slots come out once each, in order.  The source is included, since what is
- * tested is static there; ipc.h's functions are the script's.
+ * tested is static there.  The script replaces the fake node's dumps and status.
  */
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "../paxosctl/log/learn.c"
 #include "fake_clock.h"
+#include "fake_node.h"
 #include "tap.h"
 
 #define STEPS_LOST 64
@@ -35,26 +36,6 @@ static unsigned int unnamed;	/* so many more statuses have no log id */
 static uint64_t delivered = 1;
 static uint64_t oldest = 1;	/* slot of a log that is not scripted */
 static uint64_t slots_read;	/* from a log that is not scripted */
-
-int ipc_learned_join(struct ipc *ipc, const char *group)
-{
-	(void)ipc;
-	(void)group;
-	return 0;
-}
-
-bool ipc_reconnect(struct ipc *ipc)
-{
-	(void)ipc;
-	return false;
-}
-
-int ipc_learned_wait(struct ipc *ipc, int timeout_ms)
-{
-	(void)ipc;
-	(void)timeout_ms;
-	return 0;
-}
 
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 {

@@ -15,6 +15,7 @@
 #include "../lib/machine/machine.h"
 #include "commands.h"
 #include "fake_clock.h"
+#include "fake_node.h"
 #include "line.h"
 #include "tap.h"
 
@@ -109,12 +110,7 @@ static bool is_down(void) { return ELAPSED_US > SECOND / 2 && ELAPSED_US < scene
 static uint64_t delivered(void) { return strlen(scene.log) - (ELAPSED_US < scene.late_s * SECOND); }
 
 void ipc_free(struct ipc *ipc) { note("close after %llu s", ELAPSED_US / SECOND); }
-int ipc_fd(struct ipc *ipc) { return -1; }
-bool ipc_reconnect(struct ipc *ipc) { return false; }
 int ipc_results_again(struct ipc *ipc) { return !note("again "); }
-int ipc_learned_join(struct ipc *ipc, const char *group) { return 0; }
-int ipc_learned_wait(struct ipc *ipc, int timeout_ms) { return usleep(timeout_ms * 1000); }
-int ipc_propose_begin(struct ipc *ipc, const char *group, size_t bytes) { return 0; }
 void ipc_propose_stream(struct ipc *ipc, uint64_t stream) { stream_id = stream; }
 int ipc_barrier(struct ipc *ipc, const char *group, uint32_t ms) { return !note("barrier "); }
 

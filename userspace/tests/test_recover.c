@@ -5,13 +5,13 @@
 #include <unistd.h>
 
 #include "captured.h"
-#include "cli/connection.h"
 #include "config/edit.h"
 #include "disk/durability.h"
 #include "enroll/node.h"
 #include "group/groups.h"
 #include "inspect/inspect.h"
 #include "fake_clock.h"
+#include "fake_node.h"
 #include "line.h"
 #include "recover/procedures.h"
 #include "recover/salvage.h"
@@ -95,11 +95,6 @@ int inspect_replay(struct inspection *seen, inspect_record_fn *)
 int durability_require(const char *, const char *)
 {
 	return example->is_volatile ? EXIT_REFUSED : EXIT_DONE;
-}
-
-struct ipc *ipc_get(int *)
-{
-	return (struct ipc *)calls;
 }
 
 int group_read_keys(struct ipc_group_add *)

@@ -1,29 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Which peers' names up --stay resolves again. */
-#include <string.h>
-
 #include "cli/output.h"
 #include "config/refresh.h"
 #include "config/resolve.h"
+#include "fake_node.h"
 #include "tap.h"
-
-static union address given;	/* to the kernel */
 
 void resolve_for(struct conf_peer *peer, const union address *listen)
 {
 	(void)listen;
 	address_parse("10.0.0.33:7400", &peer->address);
-}
-
-int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
-		 const union address *second)
-{
-	(void)ipc;
-	(void)group;
-	(void)node;
-	(void)second;
-	given = *address;
-	return 0;
 }
 
 static bool is_followed(bool voter, uint8_t health, bool can_vote)
@@ -36,9 +22,9 @@ static bool is_followed(bool voter, uint8_t health, bool can_vote)
 	*status.peer = (struct ipc_peer) {
 		.node = 3, .voter = voter, .health = health, .can_vote = can_vote,
 	};
-	memset(&given, 0, sizeof(given));
+	fake.requests = 0;
 	refresh_names(&refresh, NULL, &status);
-	return given.family;
+	return fake.requests;
 }
 
 int main(void)

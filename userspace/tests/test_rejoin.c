@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /* How long a procedure waits for a node that it has restarted. */
+#include <errno.h>
 #include <string.h>
 
 #include "captured.h"
 #include "cli/output.h"
 #include "enroll/node.h"
-#include "group/groups.h"
 #include "fake_clock.h"
+#include "fake_node.h"
 #include "tap.h"
 
 #define ELECTION_MS 1000
@@ -19,8 +20,7 @@ static const struct outcome {
 	unsigned int waited_ms;
 	uint8_t state, mode;
 	uint16_t leader;
-	bool stopped;
-	int code;
+	int error, code;
 } outcomes[] = {
 	{ "the wait ends when the leader is known", CHANGE_MS, PAXOS_STATE_OK, .leader = 2 },
 	{ "without a leader it ends after three election timeouts", LIMIT_MS,
@@ -28,35 +28,33 @@ static const struct outcome {
 	{ "basic mode needs no leader", CHANGE_MS, PAXOS_STATE_OK, .mode = PAXOS_MODE_BASIC },
 	{ "a leader is not enough without a quorum", LIMIT_MS, PAXOS_STATE_NO_QUORUM, .leader = 2 },
 	{ "a suspended node is not waited for", CHANGE_MS, .state = PAXOS_STATE_SUSPENDED },
-	{ "nor is one that has stopped", CHANGE_MS, .stopped = true },
-	{ "an error ends the wait and is returned", CHANGE_MS, .code = EXIT_REFUSED },
+	{ "nor is one that has stopped", CHANGE_MS, .error = -ENOENT },
+	{ "an error ends the wait and is returned", CHANGE_MS, .error = -EIO,
+	  .code = EXIT_REFUSED },
 }, *outcome;
 
-int node_look(const struct conf *, struct ipc_status *status, bool *running)
+static void change(void)
 {
-	*running = true;
-	if (fake_clock.us < CHANGE_MS * 1000)
-		return EXIT_DONE;
-	*running = !outcome->stopped;
-	status->state = outcome->state ?: status->state;
-	status->mode = outcome->mode ?: status->mode;
-	status->leader = outcome->leader;
-	return outcome->code;
+	fake.status.state = outcome->state ?: fake.status.state;
+	fake.status.mode = outcome->mode ?: fake.status.mode;
+	fake.status.leader = outcome->leader;
+	fake.status_error = outcome->error;
 }
 
 int main(void)
 {
-	static struct conf conf;
+	static struct conf conf = { .device = "/dev/null" };
 
 	for (size_t i = 0; i < sizeof(outcomes) / sizeof(outcomes[0]); i++) {
 		struct ipc_status status = {
 			.state = PAXOS_STATE_NO_QUORUM, .mode = PAXOS_MODE_MULTI,
-			.election_ms = ELECTION_MS,
+			.election_ms = ELECTION_MS, .device = "/dev/null",
 		};
 		int code;
 
 		outcome = &outcomes[i];
-		fake_clock.us = 0;
+		fake = (struct fake_node) { .status = status };
+		fake_clock = (struct fake_clock) { .alarm = change, .alarm_us = CHANGE_MS * 1000 };
 		capture();
 		code = node_rejoin(&conf, &status);
 		release();

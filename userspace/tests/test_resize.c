@@ -11,7 +11,6 @@
 #include <uuid/uuid.h>
 
 #include "captured.h"
-#include "cli/connection.h"
 #include "cli/file.h"
 #include "cli/step.h"
 #include "config/edit.h"
@@ -25,6 +24,7 @@
 #include "group/groups.h"
 #include "health/wait.h"
 #include "inspect/image.h"
+#include "fake_node.h"
 #include "line.h"
 #include "recover/procedures.h"
 #include "tap.h"
@@ -120,7 +120,6 @@ static int journal;
 
 static struct {
 	char steps[128];
-	bool running, refused;
 	unsigned int held_at_stop;	/* the command's descriptors of the journal */
 	bool excess;			/* unneeded blocks remained during the formatting */
 	int progress_bars;		/* begun and not ended */
@@ -277,24 +276,6 @@ int image_read(const struct image *image, uint64_t offset, void *to, size_t leng
 
 /* ---- the fake node ---- */
 
-struct ipc *ipc_get(int *)
-{
-	return (struct ipc *)&seen;
-}
-
-int ipc_status(struct ipc *, const char *, struct ipc_status *status)
-{
-	enum mishap fault = seen.refused ? example->fault : NO_FAULT;
-
-	*status = (struct ipc_status) {
-		.node = 1,
-		.state = fault == STARTING ? PAXOS_STATE_STARTING : PAXOS_STATE_OK,
-		.incarnation = INCARNATION + (fault == RESTARTED),
-		.reason_code = example->node == DELETED ? PAXOS_REASON_JOURNAL_DELETED : 0,
-	};
-	return seen.running && fault != NO_STATUS ? 0 : -ENOENT;
-}
-
 int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
 {
 	*running = !ipc_status(NULL, conf->group, status);
@@ -303,24 +284,28 @@ int node_look(const struct conf *conf, struct ipc_status *status, bool *running)
 
 int wait_to_stop(struct ipc *, const char *, bool preliminary, bool (*)(const struct ipc_status *))
 {
-	seen.refused = example->fault == UNSAFE_AT_ONCE ||
-		       (!preliminary && example->fault >= UNSAFE_LATER &&
-			example->fault <= NO_STATUS);
-	return seen.refused ? fail(EXIT_REFUSED, "the node is needed") : EXIT_DONE;
+	enum mishap fault = example->fault;
+
+	if (fault != UNSAFE_AT_ONCE && (preliminary || fault < UNSAFE_LATER || fault > NO_STATUS))
+		return EXIT_DONE;
+	fake.status.state = fault == STARTING ? PAXOS_STATE_STARTING : PAXOS_STATE_OK;
+	fake.status.incarnation += fault == RESTARTED;
+	fake.status_error = fault == NO_STATUS ? -ENOENT : 0;
+	return fail(EXIT_REFUSED, "the node is needed");
 }
 
 int node_stop(const struct conf *)
 {
 	note_step("stop");
 	seen.held_at_stop = count_holders();
-	seen.running = false;
+	fake.status_error = -ENOENT;
 	return EXIT_DONE;
 }
 
 int node_start(const struct conf *conf, struct ipc_status *status)
 {
 	note_step("start");
-	seen.running = true;
+	fake.status_error = 0;
 	return ipc_status(NULL, conf->group, status);
 }
 
@@ -373,7 +358,11 @@ static void run_example(void)
 	journal = create(journal_path);
 	format_journal();
 	memset(&seen, 0, sizeof(seen));
-	seen.running = example->node != STOPPED;
+	fake.status = (struct ipc_status) {
+		.node = 1, .state = PAXOS_STATE_OK, .incarnation = INCARNATION,
+		.reason_code = example->node == DELETED ? PAXOS_REASON_JOURNAL_DELETED : 0,
+	};
+	fake.status_error = example->node == STOPPED ? -ENOENT : 0;
 	snprintf(line, sizeof(line), "kv %s %s", example->moves ? target_path : "",
 		 example->options);
 	capture();

@@ -7,6 +7,7 @@
 #include "commands.h"
 #include "config/marker.h"
 #include "fake_clock.h"
+#include "fake_node.h"
 #include "line.h"
 #include "lock/process.h"
 #include "lock/request.h"
@@ -29,7 +30,6 @@ static uint64_t hand_over_ms;	/* when the table changes from @holding to @restin
 static bool on_standby;
 
 void process_poll(struct pollfd *fds, size_t count, uint64_t due_us) { sleep(1); }
-struct ipc *ipc_get(int *code) { return NULL; }
 bool marker_exists(const struct marker *marker) { return on_standby; }
 
 int marker_publish(const struct marker *marker)
@@ -80,6 +80,7 @@ int main(void)
 		  EXIT_DONE, "this host is not on standby\n" },
 	};
 
+	fake.status.quorum.safe_to_stop = true;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		int code;
 

@@ -6,26 +6,15 @@
 
 #include "captured.h"
 #include "commands.h"
+#include "fake_node.h"
 #include "line.h"
 #include "status/prometheus.h"
 #include "tap.h"
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
-static struct ipc_status node;
-static struct ipc_peer *const peer = node.peer;
+static struct ipc_peer *const peer = fake.status.peer;
 static bool has_vmgenid_device;
-
-struct ipc *ipc_get(int *code)
-{
-	return (struct ipc *)&node;
-}
-
-int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
-{
-	*status = node;
-	return 0;
-}
 
 int glob(const char *pattern, int flags, int (*on_error)(const char *, int), glob_t *found)
 {
@@ -57,7 +46,7 @@ static bool shows(const char *line, const char *text)
 
 static void begin(void)
 {
-	node = (struct ipc_status) {
+	fake.status = (struct ipc_status) {
 		.group = "kv", .node = 1, .state = PAXOS_STATE_OK, .voter = true, .voters = 2,
 		.chosen = 100, .durable = 99, .first = 1, .disk_size = 64 << 20,
 		.version = PAXOS_VERSION_CODE_OF(1, 2, 3), .peers = 1,
@@ -88,8 +77,8 @@ static void test_version(void)
 
 	begin();
 	tap_ok(shows("-j kv", "\"version\":\"1.2.3\""), "JSON has this node's version");
-	node.lineage = (struct ipc_lineage) { .known = true, .id = { 1 } };
-	observed.status = node;
+	fake.status.lineage = (struct ipc_lineage) { .known = true, .id = { 1 } };
+	observed.status = fake.status;
 	verdict_of(&observed.status, &observed.verdict);
 	capture();
 	prometheus_print(&observed, 1);
@@ -108,17 +97,16 @@ static bool detects_restore(bool expected)
 static void test_vmgenid(void)
 {
 	begin();
-	node.vmgenid = true;
+	fake.status.vmgenid = true;
 	tap_ok(detects_restore(false), "a restored VM is not detected without the device");
 	has_vmgenid_device = true;
 	tap_ok(detects_restore(true), "it is with the device");
-	node.vmgenid = false;
+	fake.status.vmgenid = false;
 	tap_ok(detects_restore(false), "unless the kernel lacks support");
 }
 
 int main(void)
 {
-	setenv("PAXOS_STATE_DIR", "/nonexistent", 1);
 	setenv("NO_COLOR", "1", 1);
 	test_table();
 	test_version();

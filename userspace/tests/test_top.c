@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "commands.h"
+#include "fake_node.h"
 #include "line.h"
 #include "cli/output.h"
 #include "tap.h"
@@ -24,38 +25,6 @@
 
 #define SECOND_US 1000000ull
 #define PATIENCE_MS 20000
-
-/* Shared with the process at the other end of the terminal. */
-static struct {
-	bool module;
-	bool gone;		/* group kv */
-	unsigned int opened;	/* connections */
-	unsigned int readings;
-} *kernel;
-
-bool ipc_module_loaded(void)
-{
-	return kernel->module;
-}
-
-struct ipc *ipc_open(int *code, char problem[IPC_PROBLEM_MAX])
-{
-	static char there;
-
-	if (!kernel->module) {
-		snprintf(problem, IPC_PROBLEM_MAX, "no paxos kernel module");
-		*code = -ENOPKG;
-		return NULL;
-	}
-	kernel->opened++;
-	return (struct ipc *)&there;
-}
-
-const char *ipc_error_text(struct ipc *ipc, int error)
-{
-	(void)ipc;
-	return error == -ENOENT ? "no group kv here" : strerror(-error);
-}
 
 static struct ipc_status status_of(const char *name)
 {
@@ -88,44 +57,6 @@ static struct ipc_stats stats_of(const char *name, uint64_t since_ms)
 
 	snprintf(stats.group, sizeof(stats.group), "%s", name);
 	return stats;
-}
-
-int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
-{
-	(void)ipc;
-	if (kernel->gone)
-		return -ENOENT;
-	*status = status_of(group);
-	status->delivered += 10 * kernel->readings;
-	return 0;
-}
-
-int ipc_stats(struct ipc *ipc, const char *group, bool reset, struct ipc_stats *stats)
-{
-	(void)ipc;
-	(void)reset;
-	*stats = stats_of(group, 1000 * ++kernel->readings);
-	return 0;
-}
-
-int ipc_status_list(struct ipc *ipc, struct ipc_status **list, unsigned int *count)
-{
-	(void)ipc;
-	*count = 0;
-	*list = calloc(2, sizeof(**list));
-	if (!kernel->gone)
-		(*list)[(*count)++] = status_of("kv");
-	(*list)[(*count)++] = status_of("other");
-	return 0;
-}
-
-int ipc_stats_list(struct ipc *ipc, struct ipc_stats **list, unsigned int *count)
-{
-	(void)ipc;
-	*count = 0;
-	*list = calloc(1, sizeof(**list));
-	kernel->readings++;
-	return 0;
 }
 
 /* Some seconds of a group whose throughput and latencies grow. */
@@ -490,21 +421,21 @@ static void test_recovery(void)
 
 	start("kv");
 	appears("group kv", 0);
-	kernel->gone = true;
+	fake.status_error = -ENOENT;
 	tap_ok(appears("gone: last known state", 0) && appears("no group kv here", 0),
 	       "a group that goes away is told");
 	from = seen_length;
-	kernel->gone = false;
+	fake.status_error = 0;
 	tap_ok(appears("ok", from), "and shown when it is back");
 	from = seen_length;
-	kernel->module = false;
-	opened = kernel->opened;
+	fake.open_error = -ENOPKG;
 	tap_ok(appears("the module is not loaded", from), "so is the module");
+	opened = fake.opens;
 	usleep(1500000);
-	tap_ok(kernel->opened == opened, "which is not loaded again by being asked for");
+	tap_ok(fake.opens == opened, "which is not loaded again by being asked for");
 	from = seen_length;
-	kernel->module = true;
-	tap_ok(appears("ok", from) && kernel->opened > opened, "once it is back, it goes on");
+	fake.open_error = 0;
+	tap_ok(appears("ok", from) && fake.opens > opened, "once it is back, it goes on");
 	type("q");
 	end();
 }
@@ -527,15 +458,16 @@ static void test_no_terminal(void)
 	code = end();
 	tap_ok(code == EXIT_USAGE && strstr(seen, "TERM is not set"), "or is not told");
 	setenv("TERM", "xterm", 1);
-	kernel->gone = true;
+	fake.status_error = -ENOENT;
 	start("kv");
 	tap_ok(end() == EXIT_MISSING && strstr(seen, "no group kv here") &&
 	       !strstr(seen, "\033[?1049h"), "no such group: no screen");
-	kernel->gone = false;
-	kernel->module = false;
+	fake.status_error = 0;
+	fake.open_error = -ENOPKG;
+	fake.error_text = "no paxos kernel module";
 	start("");
 	tap_ok(end() == EXIT_NO_MODULE && strstr(seen, "no paxos kernel module"), "no module");
-	kernel->module = true;
+	fake.open_error = 0;
 	start("a b");
 	tap_ok(end() == EXIT_USAGE && strstr(seen, "too many arguments"), "two groups");
 	start("-j");
@@ -554,9 +486,14 @@ static void test_no_terminal(void)
 
 int main(int argc, char **argv)
 {
-	kernel = mmap(NULL, sizeof(*kernel), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
-		      -1, 0);
-	kernel->module = true;
+	/* The process at the other end of the terminal shares the node. */
+	if (mmap(&fake, sizeof(fake), PROT_READ | PROT_WRITE,
+		 MAP_SHARED | MAP_ANONYMOUS | MAP_FIXED, -1, 0) == MAP_FAILED)
+		abort();
+	fake.status = status_of("kv");
+	fake.other = status_of("other");
+	fake.stats = stats_of("kv", 1000);
+	fake.error_text = "no group kv here";
 	unsetenv("NO_COLOR");
 	setenv("TERM", "xterm", 1);
 	if (argc > 1 && !strcmp(argv[1], "--screen")) {

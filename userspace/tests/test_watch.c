@@ -17,6 +17,7 @@
 
 #include "captured.h"
 #include "commands.h"
+#include "fake_node.h"
 #include "line.h"
 #include "cli/output.h"
 #include "application/table.h"
@@ -34,37 +35,7 @@ struct step {
 };
 
 static const struct step *script;
-static struct ipc_stats groups[2];
-static unsigned int resets;
-static bool missing, status_gone, locks_detached, no_module;
-static int list_error;
-
-bool ipc_module_loaded(void)
-{
-	return !no_module;
-}
-
-int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
-{
-	(void)ipc;
-	if (missing || (status_gone && !strcmp(group, "b")))
-		return -ENOENT;
-	*status = (struct ipc_status) {
-		.node = 1, .role = PAXOS_ROLE_LEADER, .state = PAXOS_STATE_OK, .leader = 1,
-		.ballot = 7 << 16 | 1, .voters = 3, .voters_up = 2, .chosen = 90, .durable = 89,
-		.delivered = 88, .first = 5, .disk_size = 1 << 20, .disk_used = 4096, .peers = 2,
-		.claims = 1, .claim = { { .name = "redis", .slot = 40, .reported = true,
-					   .report = { .applied = 88, .ready = true } } },
-		.peer = { { .node = 2, .health = PAXOS_HEALTH_OK, .rtt_us = 210, .chosen = 88,
-			    .window = 49152, .loss_ppm = 12500, .retransmitted = 7,
-			    .second.family = AF_INET, .first_up = true, .second_up = true,
-			    .bad_link = { .to = 3, .fault = PAXOS_LINK_LOSS } },
-			  { .node = 3, .voter = true, .health = PAXOS_HEALTH_UNREACHABLE } },
-	};
-	snprintf(status->group, sizeof(status->group), "%s", group);
-	status->locks = !strcmp(group, "b");
-	return 0;
-}
+static bool locks_detached;
 
 int lock_table_peek(const char *group, struct lock_table *table)
 {
@@ -98,53 +69,45 @@ int ipc_events_read(struct ipc *ipc, const struct ipc_listener *listener, int ti
 	return step->error;
 }
 
-int ipc_stats(struct ipc *ipc, const char *group, bool reset, struct ipc_stats *stats)
-{
-	(void)ipc;
-	resets += reset;
-	if (missing)
-		return -ENOENT;
-	*stats = groups[!strcmp(group, "b")];
-	return 0;
-}
-
-int ipc_stats_list(struct ipc *ipc, struct ipc_stats **list, unsigned int *count)
-{
-	(void)ipc;
-	if (list_error)
-		return list_error;
-	*list = malloc(sizeof(groups));
-	memcpy(*list, groups, sizeof(groups));
-	*count = 2;
-	return 0;
-}
-
 static void fill_groups(void)
 {
-	snprintf(groups[0].group, sizeof(groups[0].group), "kv");
-	snprintf(groups[1].group, sizeof(groups[1].group), "b");
-	groups[0].node = 1;
-	groups[1].node = 1;
+	fake.status = (struct ipc_status) {
+		.node = 1, .role = PAXOS_ROLE_LEADER, .state = PAXOS_STATE_OK, .leader = 1,
+		.ballot = 7 << 16 | 1, .voters = 3, .voters_up = 2, .chosen = 90, .durable = 89,
+		.delivered = 88, .first = 5, .disk_size = 1 << 20, .disk_used = 4096, .peers = 2,
+		.claims = 1, .claim = { { .name = "redis", .slot = 40, .reported = true,
+					   .report = { .applied = 88, .ready = true } } },
+		.peer = { { .node = 2, .health = PAXOS_HEALTH_OK, .rtt_us = 210, .chosen = 88,
+			    .window = 49152, .loss_ppm = 12500, .retransmitted = 7,
+			    .second.family = AF_INET, .first_up = true, .second_up = true,
+			    .bad_link = { .to = 3, .fault = PAXOS_LINK_LOSS } },
+			  { .node = 3, .voter = true, .health = PAXOS_HEALTH_UNREACHABLE } },
+	};
+	fake.other = fake.status;
+	fake.other.locks = true;
+	strcpy(fake.other.group, "b");
+	fake.stats = (struct ipc_stats) { .group = "kv", .node = 1 };
+	fake.other_stats = (struct ipc_stats) { .group = "b", .node = 1 };
 	for (unsigned int i = 1; i < PAXOS_STATS_A_PAD; i++)
-		groups[0].count[i] = 1000 + i;
-	groups[0].count[PAXOS_STATS_A_BROKEN] = 1021;
-	groups[0].count[PAXOS_STATS_A_NO_KEY] = 1022;
-	groups[0].count[PAXOS_STATS_A_REPLAYED] = 1023;
-	groups[0].count[PAXOS_STATS_A_SINCE_MS] = 12345;
+		fake.stats.count[i] = 1000 + i;
+	fake.stats.count[PAXOS_STATS_A_BROKEN] = 1021;
+	fake.stats.count[PAXOS_STATS_A_NO_KEY] = 1022;
+	fake.stats.count[PAXOS_STATS_A_REPLAYED] = 1023;
+	fake.stats.count[PAXOS_STATS_A_SINCE_MS] = 12345;
 	/* 99 of at most 512 us, and one that took longer than there is a bound for. */
-	groups[0].commit.bucket[9] = 99;
-	groups[0].commit.bucket[PAXOS_HISTOGRAM_BUCKETS - 1] = 1;
-	groups[0].commit.sum_us = 99 * 400 + 100000000;
-	groups[0].write.bucket[0] = 1;
-	groups[0].write.bucket[1] = 2;
-	groups[0].write.sum_us = 5;
+	fake.stats.commit.bucket[9] = 99;
+	fake.stats.commit.bucket[PAXOS_HISTOGRAM_BUCKETS - 1] = 1;
+	fake.stats.commit.sum_us = 99 * 400 + 100000000;
+	fake.stats.write.bucket[0] = 1;
+	fake.stats.write.bucket[1] = 2;
+	fake.stats.write.sum_us = 5;
 }
 
 static int run(const struct command *command, const char *line)
 {
 	int code;
 
-	resets = 0;
+	fake.resets = 0;
 	capture();
 	code = line_run(command, line);
 	release();
@@ -295,9 +258,9 @@ static void test_monitor(void)
 	       "a full socket is told");
 	script = broken;
 	prints(&monitor, "", EXIT_REFUSED, "Input/output error", "a socket that fails ends it");
-	missing = true;
+	fake.status_error = -ENOENT;
 	prints(&monitor, "nope", EXIT_MISSING, "No such file", "no such group");
-	missing = false;
+	fake.status_error = 0;
 	prints(&monitor, "--count 0", EXIT_USAGE, "--count expects", "--count 0 is wrong");
 	prints(&monitor, "a b", EXIT_USAGE, "too many arguments", "two groups are wrong");
 }
@@ -359,18 +322,18 @@ static void test_stats(void)
 	prints(&stats, "--prometheus --json", EXIT_USAGE, "cannot be combined",
 	       "--prometheus and --json");
 	run(&stats, "kv --reset");
-	tap_ok(resets == 1, "--reset");
+	tap_ok(fake.resets == 1, "--reset");
 	run(&stats, "--reset");
-	tap_ok(resets == 2, "--reset of each");
-	missing = true;
+	tap_ok(fake.resets == 2, "--reset of each");
+	fake.error = -ENOENT;
 	prints(&stats, "nope", EXIT_MISSING, "No such file", "no such group");
-	missing = false;
-	status_gone = true;
+	fake.error = 0;
+	fake.other_error = -ENOENT;
 	run(&stats, "--prometheus");
 	tap_ok(!strstr(printed, "group=\"b\"") && strstr(printed, "group=\"kv\""),
 	       "a group that went away meanwhile is left out");
 	prints(&stats, "b --prometheus", EXIT_MISSING, "No such file", "but not one that is named");
-	status_gone = false;
+	fake.other_error = 0;
 }
 
 static bool has_lock_sample(const char *name, const char *end)
@@ -459,16 +422,16 @@ static void test_textfile(void)
 	test_configured_groups();
 	tap_ok(!write_textfile() && strstr(printed, "\npaxos_healthy{group=\"kv\"") &&
 	       strstr(printed, "\npaxos_up{group=\"b\"} 1\n"), "--textfile writes all groups");
-	no_module = true;
+	fake.open_error = -ENOPKG;
 	tap_ok(!write_textfile() && !strstr(printed, "\npaxos_healthy") &&
 	       strstr(printed, "\npaxos_metrics_timestamp_seconds "),
 	       "without the module, the file is replaced");
-	no_module = false;
+	fake.open_error = 0;
 	write_textfile();
-	list_error = -EIO;
+	fake.error = -EIO;
 	tap_ok(write_textfile() == EXIT_REFUSED && !strstr(printed, "\npaxos_healthy") &&
 	       strstr(printed, "TYPE paxos_up"), "a failed request replaces the file too");
-	list_error = 0;
+	fake.error = 0;
 	prints(&stats, "kv --textfile paxos.prom", EXIT_USAGE, "combined",
 	       "--textfile has no group");
 	prints(&stats, "--textfile kv.conf", EXIT_USAGE, ".prom", "--textfile needs its suffix");
