@@ -282,7 +282,8 @@ static void test_wrong_lines(void)
 		      wrong[i].line);
 	}
 	fake.status_error = -ENOENT;
-	holds(run("nope") == EXIT_MISSING && !kernel.seen, EXIT_MISSING, "no such group");
+	holds(run("nope") == EXIT_MISSING && strstr(printed, strerror(ENOENT)) && !kernel.seen,
+	      EXIT_MISSING, "no such group");
 	fake.status_error = 0;
 }
 
@@ -368,7 +369,8 @@ static void test_failures(void)
 	kernel.refuse_from = 50;
 	code = run("-j kv --clients 4 --seconds 30");
 	holds(code == EXIT_MISSING && number("refused") >= 1 && number("chosen") >= 1 &&
-	      number("seconds") < 20, code, "a group that goes away ends it");
+	      number("seconds") < 20 && strstr(printed, strerror(ENOENT)), code,
+	      "a group that goes away ends it");
 	kernel.refuse = 0;
 	kernel.silent = true;
 	code = run("kv --clients 4 --seconds 0.1");

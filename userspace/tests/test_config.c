@@ -3,6 +3,7 @@
  * Configuration files, good and bad: what is read, what is said of what is wrong, and
  * of which line.
  */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -354,6 +355,9 @@ static void is_misplaced(const char *name, const char *text, int code, const cha
 
 static void test_places(void)
 {
+	FILE *err = stderr;
+	int code;
+
 	disk_node = 2;
 	is_placed("one file for all: the disk tells which node this is", COMMON, 2, CONF_BY_DISK,
 		  "127.0.0.2:7400", 2);
@@ -389,7 +393,11 @@ static void test_places(void)
 	is_placed("that of another tells nothing",
 		  GROUP "cluster = 01010101-0101-0101-0101-010101010102\n[peer 7]\n"
 		  "address = 10.0.0.1:7400\n", 7, CONF_BY_ADDRESS, "10.0.0.1:7400", 0);
-	tap_ok(conf_check_cluster(&conf) == EXIT_REFUSED, "and is not taken");
+	stderr = fmemopen(printed, sizeof(printed), "w");
+	code = conf_check_cluster(&conf);
+	fclose(stderr);
+	stderr = err;
+	tap_ok(code == EXIT_REFUSED && strstr(printed, "of another cluster"), "and is not taken");
 	is_placed("the port has a default", "[group]\ndevice = /d\ninsecure = yes\n"
 		  "[peer 1]\naddress = 10.0.0.1\n", 1, CONF_BY_DISK, "10.0.0.1:7400", 0);
 	disk_node = 4;
@@ -427,32 +435,42 @@ static void test_every_cut(void)
 	tap_ok(sane, "cut anywhere, and with any bit wrong, it is read or refused");
 }
 
-static void test_names(void)
+static bool cannot_read(const char *name, int wanted, const char *reason)
 {
 	FILE *err = stderr;
 	int code;
 
+	printed[0] = '\0';
 	stderr = fmemopen(printed, sizeof(printed), "w");
-	code = conf_read("no-such-group", &conf);
-	tap_ok(code == EXIT_MISSING && !strcmp(conf.path, "/etc/paxos/no-such-group.conf"),
-	       "a name stands for its file in /etc/paxos; none is not found");
-	code = conf_read("./kv", &conf);
-	tap_ok(code == EXIT_MISSING && !strcmp(conf.path, "./kv") && !strcmp(conf.group, "kv"),
-	       "a name with a slash is a file's");
-	code = conf_read("kv-1.conf", &conf);
-	tap_ok(code == EXIT_MISSING && !strcmp(conf.path, "kv-1.conf") &&
-	       !strcmp(conf.group, "kv-1"), "so is one that ends in .conf");
-	code = conf_read("./KV.CONF", &conf);
-	tap_ok(code == EXIT_MISSING && !strcmp(conf.path, "./KV.CONF") &&
-	       !strcmp(conf.group, "KV"), "in capitals too");
-	tap_ok(conf_read("/tmp/a b.conf", &conf) == EXIT_USAGE &&
-	       conf_read("/tmp/.conf", &conf) == EXIT_USAGE && conf_read("", &conf) == EXIT_USAGE &&
-	       conf_read("/tmp/", &conf) == EXIT_USAGE &&
-	       conf_read("a234567890123456789012345678901x", &conf) == EXIT_USAGE,
-	       "a file that no group can be named after is refused");
-	tap_ok(conf_read("/tmp", &conf) == EXIT_REFUSED, "a folder is no file");
+	code = conf_read(name, &conf);
 	fclose(stderr);
 	stderr = err;
+	return code == wanted && strstr(printed, reason);
+}
+
+static bool is_absent(const char *name, const char *file)
+{
+	return cannot_read(name, EXIT_MISSING, strerror(ENOENT)) && !strcmp(conf.path, file);
+}
+
+static bool is_invalid(const char *name)
+{
+	return cannot_read(name, EXIT_USAGE, "is not a valid group name");
+}
+
+static void test_names(void)
+{
+	tap_ok(is_absent("no-such-group", "/etc/paxos/no-such-group.conf"),
+	       "a name stands for its file in /etc/paxos; none is not found");
+	tap_ok(is_absent("./kv", "./kv") && !strcmp(conf.group, "kv"),
+	       "a name with a slash is a file's");
+	tap_ok(is_absent("kv-1.conf", "kv-1.conf") && !strcmp(conf.group, "kv-1"),
+	       "so is one that ends in .conf");
+	tap_ok(is_absent("./KV.CONF", "./KV.CONF") && !strcmp(conf.group, "KV"), "in capitals too");
+	tap_ok(is_invalid("/tmp/a b.conf") && is_invalid("/tmp/.conf") && is_invalid("") &&
+	       is_invalid("/tmp/") && is_invalid("a234567890123456789012345678901x"),
+	       "a file that no group can be named after is refused");
+	tap_ok(cannot_read("/tmp", EXIT_REFUSED, "directory"), "a folder is no file");
 }
 
 int main(void)

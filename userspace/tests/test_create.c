@@ -65,7 +65,8 @@ static int search(unsigned int count, uint16_t first, uint16_t second)
 static void test_search(void)
 {
 	tap_ok(!search(0, 0, 0) && !search(2, 1, 1), "a group is new if no unlisted node sends");
-	tap_ok(search(2, 1, 3) == EXIT_REFUSED && search(2, 3, 1) == EXIT_REFUSED,
+	tap_ok(search(2, 1, 3) == EXIT_REFUSED && strstr(printed, "but is not listed") &&
+	       search(2, 3, 1) == EXIT_REFUSED && strstr(printed, "but is not listed"),
 	       "one unlisted sender among several is enough to refuse");
 }
 

@@ -201,6 +201,11 @@ static bool is_current(const struct extension *extension, int fd, const struct p
 	return !code;
 }
 
+static bool is_stale(const struct extension *extension, int fd, const struct paxos_super *super)
+{
+	return !is_current(extension, fd, super) && strstr(printed, "was replaced or resized");
+}
+
 static void test_check(void)
 {
 	struct journal journal = new_journal(NULL), copy = new_journal(journal.super.disk);
@@ -209,18 +214,18 @@ static void test_check(void)
 	int again = dup(journal.fd);
 
 	tap_ok(is_current(&extension, again, &super), "a file may be opened a second time");
-	tap_ok(!is_current(&extension, copy.fd, &super), "a copy of it is refused");
+	tap_ok(is_stale(&extension, copy.fd, &super), "a copy of it is refused");
 	shown_as = DEVICES;
-	tap_ok(!is_current(&extension, copy.fd, &super), "so is a copy of a device");
+	tap_ok(is_stale(&extension, copy.fd, &super), "so is a copy of a device");
 	shown_as = ONE_DEVICE;
 	tap_ok(is_current(&extension, copy.fd, &super), "but a device may have several names");
 	shown_as = FILES;
 	super.disk[15] ^= 1;
-	tap_ok(!is_current(&extension, again, &super), "a reformatted journal is refused");
+	tap_ok(is_stale(&extension, again, &super), "a reformatted journal is refused");
 	super = journal.super;
 	super.device_size ^= 4096;
-	tap_ok(!is_current(&extension, again, &super), "so is one whose device has grown");
-	tap_ok(!ftruncate(again, 0) && !is_current(&extension, again, &journal.super),
+	tap_ok(is_stale(&extension, again, &super), "so is one whose device has grown");
+	tap_ok(!ftruncate(again, 0) && is_stale(&extension, again, &journal.super),
 	       "and one that was erased");
 }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* When a membership change counts as being in effect already, for --idempotent. */
+#include <string.h>
+
 #include "captured.h"
 #include "cli/output.h"
 #include "enroll/goal.h"
@@ -39,7 +41,8 @@ int main(void)
 		capture();
 		code = goal_check(&queued, &change, &holds, &slot);
 		release();
-		tap_ok(code == state->code && holds && slot == state->slot, state->name);
+		tap_ok(code == state->code && holds && slot == state->slot &&
+		       (!code || strstr(printed, "membership to take effect")), state->name);
 	}
 	return tap_done();
 }

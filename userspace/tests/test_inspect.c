@@ -534,12 +534,15 @@ static void test_supers(void)
 	super_at(0)->sequence = cpu_to_le64(9);
 	paxos_super_seal(super_at(0), 0, DEVICE_SIZE);
 	run(false);
-	check(comes_to("refused", 4, 0), "a ring that is not there is refused");
+	check(comes_to("refused", 4, 0) && says("start.reason", "device is smaller"),
+	      "a ring that is not there is refused");
+	used();
 	super_at(2)->sequence = cpu_to_le64(10);
 	super_at(2)->start_offset = cpu_to_le64(4096);
 	paxos_super_seal(super_at(2), 2, DEVICE_SIZE);
 	run(false);
-	check(report.code == 4 && says("start.outcome", "refused"), "so is what makes no sense");
+	check(report.code == 4 && says("start.outcome", "refused") &&
+	      says("start.reason", "superblock is inconsistent"), "so is what makes no sense");
 }
 
 static void test_strangers(void)
@@ -557,7 +560,8 @@ static void test_strangers(void)
 	      "nor is a short file");
 	device_size = 0;
 	run(false);
-	check(report.code == EXIT_MISSING, "nor is an empty one");
+	check(report.code == EXIT_MISSING && says("error.message", "too small"),
+	      "nor is an empty one");
 	used();
 	super_at(0)->version = cpu_to_le32(PAXOS_LOG_FORMAT + 1);
 	seal_all(super_at(0));
@@ -572,7 +576,8 @@ static void test_strangers(void)
 	      counts("format_bytes", DEVICE_SIZE), "a device that shrank is refused");
 	device_size = 3 * PAXOS_BLOCK_SIZE + 100;
 	run(false);
-	check(report.code == EXIT_MISSING, "to nothing, it is none");
+	check(report.code == EXIT_MISSING && says("error.message", "too small"),
+	      "to nothing, it is none");
 }
 
 /* So much of it that no list can hold all. */

@@ -113,10 +113,17 @@ int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
 	return error ? error : step->error;
 }
 
+static char errors[512];	/* of the latest follows() */
+
+static bool because(const char *reason)
+{
+	return strstr(errors, reason);
+}
+
 /* Follows @learn through @steps: whether @expected was printed, and @code returned. */
 static bool follows(struct learn learn, const struct step *steps, const char *expected, int code)
 {
-	FILE *terminal = stdout;
+	FILE *terminal = stdout, *err = stderr;
 	char *printed = NULL;
 	size_t size;
 	bool same;
@@ -127,7 +134,11 @@ static bool follows(struct learn learn, const struct step *steps, const char *ex
 	script = steps;
 	generation_now = 0;
 	stdout = open_memstream(&printed, &size);
+	errors[0] = '\0';
+	stderr = fmemopen(errors, sizeof(errors), "w");
 	code -= learn_all(&learn);
+	fclose(stderr);
+	stderr = err;
 	fclose(stdout);
 	stdout = terminal;
 	for (char *at = printed; *at; at++)
@@ -135,7 +146,7 @@ static bool follows(struct learn learn, const struct step *steps, const char *ex
 			*at = ' ';
 	same = !code && !strcmp(printed, expected);
 	if (!same)
-		printf("# printed '%s', code off by %d\n", printed, code);
+		printf("# printed '%s', code off by %d\n# %s\n", printed, code, errors);
 	free(printed);
 	return same;
 }
@@ -219,14 +230,19 @@ static void test_log_id(void)
 
 	tap_ok(resumes(LOG, 3, "3 4 ", 0), "--log accepts its log");
 	tap_ok(resumes(LOG, 9, "", 0), "also on a node that has not reached the position");
-	tap_ok(resumes(9, 3, "", EXIT_MISSING) && resumes(9, 9, "", EXIT_MISSING),
+	tap_ok(resumes(9, 3, "", EXIT_MISSING) && because("not 09000000-") &&
+	       resumes(9, 9, "", EXIT_MISSING) && because("not 09000000-"),
 	       "it refuses another log, however short");
 	tap_ok(resumes(ANCESTOR, 3, "3 4 ", 0), "it accepts a position that a salvage kept");
-	tap_ok(resumes(ANCESTOR, 4, "", EXIT_MISSING), "but not a later one");
-	tap_ok(resumes(ANCESTOR, 0, "", EXIT_MISSING), "and no ancestor without a position");
+	tap_ok(resumes(ANCESTOR, 4, "", EXIT_MISSING) && because("only through slot 2"),
+	       "but not a later one");
+	tap_ok(resumes(ANCESTOR, 0, "", EXIT_MISSING) && because("only through slot 2"),
+	       "and no ancestor without a position");
 	unnamed = 2;
-	tap_ok(resumes(9, 1, "", EXIT_MISSING), "it waits until the node knows its log id");
-	tap_ok(follows((struct learn) { .saved_log = { LOG } }, swapped, "", EXIT_REFUSED),
+	tap_ok(resumes(9, 1, "", EXIT_MISSING) && because("not 09000000-"),
+	       "it waits until the node knows its log id");
+	tap_ok(follows((struct learn) { .saved_log = { LOG } }, swapped, "", EXIT_REFUSED) &&
+	       because("was restarted"),
 	       "nothing is printed from a group that restarted after the check");
 	unnamed = 1;
 	tap_ok(follows((struct learn) { 0 }, first, "1 2 ", 0) && script == first + 2,
@@ -281,22 +297,22 @@ int main(void)
 	tap_ok(follows((struct learn) { 0 }, interrupted, "1 2 3 4 5 6 ", 0),
 	       "an interrupted dump is taken up where it broke off");
 	tap_ok(follows((struct learn) { 0 }, gap, "1 2 3 4 ", 0), "a gap is read again");
-	tap_ok(follows((struct learn) { 0 }, hole, "1 2 ", EXIT_UNHEALTHY),
-	       "a slot that stays missing ends it");
-	tap_ok(follows((struct learn) { .follow = true }, trimmed, "1 2 ", EXIT_MISSING),
-	       "a trimmed slot ends it");
-	tap_ok(follows((struct learn) { .follow = true }, woken, "1 2 3 ", EXIT_MISSING),
-	       "following prints what is new, each once");
+	tap_ok(follows((struct learn) { 0 }, hole, "1 2 ", EXIT_UNHEALTHY) &&
+	       because("slot 3 is missing"), "a slot that stays missing ends it");
+	tap_ok(follows((struct learn) { .follow = true }, trimmed, "1 2 ", EXIT_MISSING) &&
+	       because("slot 3 is trimmed"), "a trimmed slot ends it");
+	tap_ok(follows((struct learn) { .follow = true }, woken, "1 2 3 ", EXIT_MISSING) &&
+	       because("slot 4 is trimmed"), "following prints what is new, each once");
 	tap_ok(follows((struct learn) { .follow = true, .count = 3 }, woken, "1 2 3 ", 0),
 	       "--count ends following");
-	tap_ok(follows((struct learn) { .follow = true }, restarted, "1 2 3 ", EXIT_MISSING),
-	       "a group that is restarted is followed on");
-	tap_ok(follows((struct learn) { .follow = true }, replaced, "1 2 ", EXIT_MISSING),
-	       "another cluster under the same name is not");
-	tap_ok(follows((struct learn) { .follow = true }, refounded, "1 2 ", EXIT_MISSING),
-	       "nor is a new log with the same cluster UUID");
-	tap_ok(follows((struct learn) { .follow = true }, away, "", EXIT_MISSING),
-	       "a group that never was is not waited for");
+	tap_ok(follows((struct learn) { .follow = true }, restarted, "1 2 3 ", EXIT_MISSING) &&
+	       because("slot 4 is trimmed"), "a group that is restarted is followed on");
+	tap_ok(follows((struct learn) { .follow = true }, replaced, "1 2 ", EXIT_MISSING) &&
+	       because("a different cluster"), "another cluster under the same name is not");
+	tap_ok(follows((struct learn) { .follow = true }, refounded, "1 2 ", EXIT_MISSING) &&
+	       because("a different log"), "nor is a new log with the same cluster UUID");
+	tap_ok(follows((struct learn) { .follow = true }, away, "", EXIT_MISSING) &&
+	       because("No such file"), "a group that never was is not waited for");
 	tap_ok(follows((struct learn) { 0 }, starting, "1 2 ", 0),
 	       "a group that starts is waited for");
 	tap_ok(follows((struct learn) { 0 }, damaged, "1 2 3 4 ", 0),
@@ -315,7 +331,7 @@ int main(void)
 	test_tail();
 	test_log_id();
 	settings.timeout_ms = 100;
-	tap_ok(follows((struct learn) { 0 }, lost, "", EXIT_UNHEALTHY),
-	       "but no longer than --timeout");
+	tap_ok(follows((struct learn) { 0 }, lost, "", EXIT_UNHEALTHY) &&
+	       because("is corrupt"), "but no longer than --timeout");
 	return tap_done();
 }

@@ -19,27 +19,31 @@
 
 #define DEVICE "/nonexistent/journal"
 #define TARGET "/nonexistent/new"
+#define VOLATILE TARGET " is volatile: give --to a block device"
 
 static const struct example {
-	const char *name, *options, *calls;
+	const char *name, *options, *calls, *error;
 	bool is_volatile;		/* no storage of this host survives a power failure */
 	bool preview_fails;
 	bool is_salvaged;		/* an interrupted command has written the target */
 	bool has_majority;
 } examples[] = {
 	{ "the node is stopped between the preview and the salvage",
-	  "--to " TARGET, .calls = "preview stop salvage " },
-	{ "after a refused preview, it keeps running", "", "preview ", .preview_fails = true },
+	  "--to " TARGET, "preview stop salvage ", .error = "cannot salvage to " TARGET },
+	{ "after a refused preview, it keeps running", "", "preview ", "the preview has failed",
+	  .preview_fails = true },
 	{ "a target on volatile storage is refused first",
-	  "--to " TARGET, "", .is_volatile = true },
+	  "--to " TARGET, "", VOLATILE, .is_volatile = true },
 	{ "a recovery in place accepts such storage",
-	  "", "preview stop salvage ", .is_volatile = true },
+	  "", "preview stop salvage ", "cannot salvage to the same disk", .is_volatile = true },
 	{ "a repetition continues from the salvaged target",
-	  "--to " TARGET, "stop configure ", .is_salvaged = true },
+	  "--to " TARGET, "stop configure ", "cannot edit /tmp/test_recover.",
+	  .is_salvaged = true },
 	{ "but not if the group has regained its majority",
-	  "--to " TARGET, "", .is_salvaged = true, .has_majority = true },
+	  "--to " TARGET, "", "kv still has a majority",
+	  .is_salvaged = true, .has_majority = true },
 	{ "nor if that target is volatile",
-	  "--to " TARGET, "", .is_salvaged = true, .is_volatile = true },
+	  "--to " TARGET, "", VOLATILE, .is_salvaged = true, .is_volatile = true },
 };
 
 static const struct example *example;
@@ -92,9 +96,10 @@ int inspect_replay(struct inspection *seen, inspect_record_fn *)
 	return EXIT_DONE;
 }
 
-int durability_require(const char *, const char *)
+int durability_require(const char *path, const char *advice)
 {
-	return example->is_volatile ? EXIT_REFUSED : EXIT_DONE;
+	return example->is_volatile ? fail(EXIT_REFUSED, "%s is volatile: %s", path, advice) :
+				      EXIT_DONE;
 }
 
 int group_read_keys(struct ipc_group_add *)
@@ -127,16 +132,19 @@ int node_stop(const struct conf *)
 }
 
 /* The first change after the stop fails, here or in salvage_disks(), which ends the command. */
-int edit_apply(const char *, const struct edit *)
+int edit_apply(const char *path, const struct edit *)
 {
 	strcat(calls, "configure ");
-	return EXIT_REFUSED;
+	return fail(EXIT_REFUSED, "cannot edit %s", path);
 }
 
 int salvage_disks(const struct args *, struct salvage_request request)
 {
 	strcat(calls, request.preview ? "preview " : "salvage ");
-	return request.preview && !example->preview_fails ? EXIT_DONE : EXIT_REFUSED;
+	if (!request.preview)
+		return fail(EXIT_REFUSED, "cannot salvage to %s",
+			    request.target ?: "the same disk");
+	return example->preview_fails ? fail(EXIT_REFUSED, "the preview has failed") : EXIT_DONE;
 }
 
 int main(void)
@@ -152,7 +160,8 @@ int main(void)
 		capture();
 		code = line_run(&recover_command, line);
 		release();
-		tap_ok(code == EXIT_REFUSED && !strcmp(calls, example->calls), example->name);
+		tap_ok(code == EXIT_REFUSED && !strcmp(calls, example->calls) &&
+		       strstr(printed, example->error), example->name);
 	}
 	unlink(conf_path);
 	return tap_done();

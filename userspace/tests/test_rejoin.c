@@ -58,8 +58,8 @@ int main(void)
 		capture();
 		code = node_rejoin(&conf, &status);
 		release();
-		tap_ok(code == outcome->code && fake_clock.us == outcome->waited_ms * 1000,
-		       outcome->name);
+		tap_ok(code == outcome->code && fake_clock.us == outcome->waited_ms * 1000 &&
+		       (!code || strstr(printed, strerror(-outcome->error))), outcome->name);
 	}
 	tap_ok(strstr(printed, "rejoin: waiting until"), "the wait is announced");
 	return tap_done();

@@ -56,7 +56,8 @@ static void test_refusals(void)
 	tap_ok(!reserve(&file, MIB) && lseek(file.fd, 0, SEEK_END) == 2 * MIB,
 	       "but never shortened");
 	fcntl(file.fd, F_ADD_SEALS, F_SEAL_GROW);
-	tap_ok(reserve(&file, 3 * MIB) == EXIT_REFUSED, "a file that cannot grow is refused");
+	tap_ok(reserve(&file, 3 * MIB) == EXIT_REFUSED && strstr(printed, strerror(EPERM)),
+	       "a file that cannot grow is refused");
 	refusal = ENOSPC;
 	tap_ok(reserve(&file, MIB) == EXIT_REFUSED && strstr(printed, "give a smaller --size"),
 	       "without space, a new journal can be smaller");

@@ -280,13 +280,15 @@ static void lone_voter(void)
 	       "a damaged disk is not salvaged in place, and the error names --to");
 	tap_ok(salvage(node, NULL, NULL, "--force") == EXIT_UNHEALTHY &&
 	       says("missing: slot %lu\n", slot), "a missing slot is listed, and --force is not enough");
-	tap_ok(salvage(node, NULL, NULL, "--skip-missing") == EXIT_REFUSED,
+	tap_ok(salvage(node, NULL, NULL, "--skip-missing") == EXIT_REFUSED &&
+	       strstr(printed, "salvage only if the group cannot recover"),
 	       "nothing is written without --force");
 	tap_ok(!salvage(node, NULL, NULL, SKIP " --json") && all_kept_but(slot) &&
 	       says("\"missing\":[{\"first\":%lu,", slot) && result.seen.voters == 1,
 	       "a lone voter loses only the slot in its lost batch");
 	snprintf(line, sizeof(line), "%s --to %s " SKIP, node->path, target);
-	tap_ok(run(line) == EXIT_REFUSED && read_target() && all_kept_but(slot),
+	tap_ok(run(line) == EXIT_REFUSED && strstr(printed, "already exists") && read_target() &&
+	       all_kept_but(slot),
 	       "a target that holds data is refused, even with --force");
 	snprintf(line, sizeof(line), "%s --to %s " SKIP, node->path, node->path);
 	tap_ok(run(line) == EXIT_USAGE && strstr(printed, "is being read"),

@@ -476,9 +476,12 @@ static void test_no_terminal(void)
 	fflush(stdout);
 	child = fork();
 	if (!child) {
-		if (!freopen("/dev/null", "w", stderr) || !freopen("/dev/null", "r", stdin))
+		stderr = fmemopen(seen, sizeof(seen), "w");
+		if (!freopen("/dev/null", "r", stdin))
 			_exit(99);
-		_exit(line_run(&top_command, ""));
+		code = line_run(&top_command, "");
+		fclose(stderr);
+		_exit(strstr(seen, "top needs a terminal") ? code : 99);
 	}
 	waitpid(child, &code, 0);
 	tap_ok(WEXITSTATUS(code) == EXIT_USAGE, "no terminal at all");

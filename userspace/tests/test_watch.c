@@ -368,12 +368,21 @@ static void test_lock_metrics(void)
 	       "other groups have no lock samples");
 }
 
+static char textfile_error[256];
+
 /* Runs stats --textfile, and reads the file into printed[].  Returns the exit status. */
 static int write_textfile(void)
 {
-	int code = line_run(&stats, "--textfile paxos.prom"), fd = open("paxos.prom", O_RDONLY);
-	ssize_t length = read(fd, printed, sizeof(printed) - 1);
+	FILE *err = stderr;
+	ssize_t length;
+	int code, fd;
 
+	stderr = fmemopen(textfile_error, sizeof(textfile_error), "w");
+	code = line_run(&stats, "--textfile paxos.prom");
+	fclose(stderr);
+	stderr = err;
+	fd = open("paxos.prom", O_RDONLY);
+	length = read(fd, printed, sizeof(printed) - 1);
 	printed[length > 0 ? length : 0] = '\0';
 	close(fd);
 	return code;
@@ -430,13 +439,15 @@ static void test_textfile(void)
 	write_textfile();
 	fake.error = -EIO;
 	tap_ok(write_textfile() == EXIT_REFUSED && !strstr(printed, "\npaxos_healthy") &&
-	       strstr(printed, "TYPE paxos_up"), "a failed request replaces the file too");
+	       strstr(printed, "TYPE paxos_up") && strstr(textfile_error, strerror(EIO)),
+	       "a failed request replaces the file too");
 	fake.error = 0;
 	prints(&stats, "kv --textfile paxos.prom", EXIT_USAGE, "combined",
 	       "--textfile has no group");
 	prints(&stats, "--textfile kv.conf", EXIT_USAGE, ".prom", "--textfile needs its suffix");
 	write_textfile();
-	tap_ok(write_textfile_without_space() == EXIT_REFUSED && !rmdir(directory),
+	tap_ok(write_textfile_without_space() == EXIT_REFUSED && !rmdir(directory) &&
+	       strstr(textfile_error, "cannot write paxos.prom"),
 	       "a failed write removes the old file and the temporary one");
 }
 
