@@ -28,23 +28,11 @@ BASE_UNITS = {
 }
 
 
-def programs(release, work):
-    """Return the userspace directory, paxosctl and the example kv of a release, or of this tree."""
-    if not release:
-        return (ROOT / "userspace", ROOT / "tests/selftests/bin/paxosctl",
-                ROOT / "tests/library/guest/build/kv")
-    sources = tool(ROOT / "tests/lab/released", release)
-    tools = pathlib.Path(tool(ROOT / "tests/lab/released", release, "tools"))
-    tool("cc", "-static", f"-I{sources}/include", "-o", work / "kv",
-         tools / "examples/kv.c", tools / "lib/libpaxos.a",
-         *tool("pkg-config", "--static", "--libs", "libnl-genl-3.0", "libxxhash").split())
-    return tools, tools / "paxosctl/paxosctl", work / "kv"
-
-
-def create_lab(module, userspace, paxosctl, kv, work):
+def create_lab(module, work):
     """The units are the shipped paxos@.service, and the application's unit in deploy.md."""
-    # Releases up to 0.6.0 have no directory contrib.
-    node = next(userspace.glob("**/systemd/paxos@.service.in")).read_text().replace("@sbindir@", "/bin")
+    userspace = ROOT / "userspace"
+    paxosctl, kv = ROOT / "tests/selftests/bin/paxosctl", ROOT / "tests/library/guest/build/kv"
+    node = (userspace / "contrib/systemd/paxos@.service.in").read_text().replace("@sbindir@", "/bin")
     guide = (userspace / "docs/deploy.md").read_text()
     application = re.search(r"^```ini\n(\[Unit\].*?)^```", guide, re.M | re.S)[1]
     units = {**BASE_UNITS, "paxos@.service": node}

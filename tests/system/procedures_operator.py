@@ -16,10 +16,8 @@ STOPS_OLD_NODE = r"systemctl (disable --now|mask) paxos@kv"
 PROCEDURE = r"paxosctl (create|join|resize|retire|recover(?=.* --force)) "
 # Steps that ask nothing of these hosts, unless a scenario has an action for them.
 NOT_APPLICABLE = (
-    "Power off or disconnect", "If you moved the disk", "If the survivor was the tie-breaker",
-    "If no server survives", "If slots are missing", "If hosts were lost", "If a host was lost",
-    "If the restoring host is new", "If you had added settings", "If the group is a trimmed raw log",
-    "If clients may have written there", "With a raw log, put back the application snapshot",
+    "Power off or disconnect", "If slots are missing", "If you had added settings",
+    "If the group is a trimmed raw log", "If clients may have written there",
     "Continue with the next section", "Load the backup", "While `join` waits",
     "Check that another host has the application's state")
 # "While join waits at catch-up, start the application from another shell."
