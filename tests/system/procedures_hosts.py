@@ -8,7 +8,7 @@ import re
 import shlex
 import shutil
 
-from common import LabError, tool
+from common import LabError
 from lab import Lab
 from systemd_hosts import expect
 
