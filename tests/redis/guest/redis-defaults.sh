@@ -23,8 +23,13 @@ link_fails() { # leader seconds: of host 2, which returns in the background
 	{ sleep "$2" && plug_in 2; } &
 }
 
-counts_once() { # leader seconds reply
-	link_fails "$1" "$2" && resend 'INCR key' 2 2 | grep -E "^($3)" && wait && sleep 6 && is 1 rc 1 get key
+counts_once() { # leader seconds
+	link_fails "$@" && is :1 resend 'INCR key' 2 2 && wait && sleep 6 && is 1 rc 1 get key
+}
+
+counts_at_most_once() { # leader seconds
+	link_fails "$@" && resend 'INCR key' 2 2 | grep '^-UNKNOWN' && wait && sleep 6 &&
+		[[ $(rc 1 get key) =~ ^1?$ ]]
 }
 
 keeps_newer_value() { # leader seconds
@@ -35,8 +40,8 @@ keeps_newer_value() { # leader seconds
 begin_redis "a link fails"
 ok "three servers start" eval 'fresh_group && serve_all'
 for leading in 1 2; do
-	ok "INCR succeeds once if the link fails for 2 s, and host $leading leads" counts_once $leading 2 ':1$'
-	ok "it counts once after 4 s, when its outcome may be unknown" counts_once $leading 4 ':1$|-UNKNOWN'
+	ok "INCR succeeds once if the link fails for 2 s, and host $leading leads" counts_once $leading 2
+	ok "after 5 s its outcome is unknown, and it counts at most once" counts_at_most_once $leading 5
 	for seconds in 3 6; do
 		ok "an older SET replaces no newer one after $seconds s" keeps_newer_value $leading $seconds
 	done

@@ -294,7 +294,7 @@ overfill() { px 1 leader transfer kv 2 && ! fill 1 800; }
 grows_when_full() {
 	local i
 	overfill && comes_true 30 refuses 4 '' px 1 status kv --check || return
-	px 1 status kv | grep -F "paxosctl resize $(conf 1) --size 32M" &&
+	px 1 status kv | grep -F "paxosctl resize $(realpath "$(conf 1)") --size 32M" &&
 		lacks 'tolerance -' px 1 status kv || return
 	for i in 1 2 3; do has_size $i 32 || return; done
 	is_well 1 && fill 1 100 && same_logs 3
