@@ -3,7 +3,6 @@
 #define PAXOSCTL_ADDRESS_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* An IPv4 or IPv6 address with its port; family 0: none. */

@@ -3,7 +3,6 @@
 #ifndef PAXOS_LIB_NUMBER_H
 #define PAXOS_LIB_NUMBER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Returns false and leaves *@value unchanged unless @text is a number within the limits. */

@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_TESTS_TAP_H
 #define PAXOSCTL_TESTS_TAP_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* A test's name says what holds. */

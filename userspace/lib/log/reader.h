@@ -4,7 +4,6 @@
 #define PAXOS_LIB_READER_H
 
 #include <endian.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

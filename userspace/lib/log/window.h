@@ -3,7 +3,6 @@
 #ifndef PAXOS_LIB_WINDOW_H
 #define PAXOS_LIB_WINDOW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <linux/paxos.h>

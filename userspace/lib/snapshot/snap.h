@@ -7,7 +7,6 @@
 #ifndef PAXOS_LIB_SNAP_H
 #define PAXOS_LIB_SNAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,8 +3,6 @@
 #ifndef PAXOS_LIB_TRASH_H
 #define PAXOS_LIB_TRASH_H
 
-#include <stdbool.h>
-
 #define TRASH_FILES 4
 
 /* All zeroes is the empty set. */

@@ -2,8 +2,6 @@
 #ifndef PAXOSCTL_LOCK_ATTACH_H
 #define PAXOSCTL_LOCK_ATTACH_H
 
-#include <stdbool.h>
-
 bool lock_is_detached(const char *group);
 
 /* These return an exit status; the error has been printed. */

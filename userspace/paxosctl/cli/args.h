@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_ARGS_H
 #define PAXOSCTL_ARGS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "option.h"

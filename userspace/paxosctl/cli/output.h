@@ -3,7 +3,6 @@
 #define PAXOSCTL_OUTPUT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

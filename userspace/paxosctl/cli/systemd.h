@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_SYSTEMD_H
 #define PAXOSCTL_SYSTEMD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* As sd_notify(3).  Without systemd it does nothing. */

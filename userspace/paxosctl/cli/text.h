@@ -3,7 +3,6 @@
 #define PAXOSCTL_TEXT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -5,7 +5,6 @@
  * unless it is quoted.  This file has no state.
  */
 #include <errno.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

@@ -2,8 +2,6 @@
 #ifndef PAXOSCTL_WORDS_H
 #define PAXOSCTL_WORDS_H
 
-#include <stdbool.h>
-
 #define WORDS_MAX 256	/* in one command of a batch */
 
 /* The state at the end of a continued line.  It is zero at the start of a command. */

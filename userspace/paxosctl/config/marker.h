@@ -3,7 +3,6 @@
 #define PAXOSCTL_MARKER_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

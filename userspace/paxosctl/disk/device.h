@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_DEVICE_H
 #define PAXOSCTL_DEVICE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include <linux/paxos.h>

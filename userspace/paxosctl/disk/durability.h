@@ -2,8 +2,6 @@
 #ifndef PAXOSCTL_DURABILITY_H
 #define PAXOSCTL_DURABILITY_H
 
-#include <stdbool.h>
-
 struct paxos_super;
 
 /* Does an overwrite of the open file @fd need free space? */

@@ -3,7 +3,6 @@
 #ifndef PAXOSCTL_EXTENSION_H
 #define PAXOSCTL_EXTENSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct paxos_super;

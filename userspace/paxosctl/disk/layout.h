@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_LAYOUT_H
 #define PAXOSCTL_LAYOUT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../cli/output.h"

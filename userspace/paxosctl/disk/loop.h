@@ -3,7 +3,6 @@
 #define PAXOSCTL_LOOP_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <sys/stat.h>
 
 #define LOOP_PATH_MAX 32

@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_STACK_H
 #define PAXOSCTL_STACK_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Reads the sysfs attribute @name of the block device @device. */

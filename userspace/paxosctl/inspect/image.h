@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_IMAGE_H
 #define PAXOSCTL_IMAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

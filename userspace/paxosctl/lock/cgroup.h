@@ -3,7 +3,6 @@
 #define PAXOSCTL_LOCK_CGROUP_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 /* The cgroup of one lock request, below the caller's own.  The integers are descriptors. */
 struct lock_cgroup {

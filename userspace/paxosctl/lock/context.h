@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_LOCK_CONTEXT_H
 #define PAXOSCTL_LOCK_CONTEXT_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* The user and the mount namespace of a locked command. */

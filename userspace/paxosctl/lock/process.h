@@ -3,7 +3,6 @@
 #define PAXOSCTL_LOCK_PROCESS_H
 
 #include <poll.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

@@ -3,7 +3,6 @@
 #define PAXOSCTL_LOCK_RELAY_H
 
 #include <signal.h>
-#include <stdbool.h>
 
 /* Forwards signals to a child. */
 struct relay {

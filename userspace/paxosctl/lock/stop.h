@@ -3,7 +3,6 @@
 #define PAXOSCTL_LOCK_STOP_H
 
 #include <poll.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <linux/paxos_lock.h>
 

@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_BACKLOG_H
 #define PAXOSCTL_BACKLOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The values of a stream that are in flight.  It starts zeroed. */

@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_INPUT_H
 #define PAXOSCTL_INPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

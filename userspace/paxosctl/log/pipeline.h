@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_PIPELINE_H
 #define PAXOSCTL_PIPELINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "backlog.h"

@@ -2,7 +2,6 @@
 #ifndef PAXOSCTL_CANVAS_H
 #define PAXOSCTL_CANVAS_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "../cli/output.h"

@@ -6,7 +6,6 @@
 #ifndef PAXOS_REDIS_CHANGES_H
 #define PAXOS_REDIS_CHANGES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../server/api.h"

@@ -4,7 +4,6 @@
 #define PAXOS_REDIS_LISTENERS_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 
 #define LISTENERS_MAX 16	/* the server's limit for bind addresses */
 

@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_MEMORY_H
 #define PAXOS_REDIS_MEMORY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "command.h"

@@ -3,7 +3,6 @@
 #ifndef PAXOS_REDIS_OUTPUT_H
 #define PAXOS_REDIS_OUTPUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

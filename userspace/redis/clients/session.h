@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_SESSION_H
 #define PAXOS_REDIS_SESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../migrate/sync.h"

@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_WATCH_H
 #define PAXOS_REDIS_WATCH_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 #include "../server/bytes.h"
 

@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_ALIKE_H
 #define PAXOS_REDIS_ALIKE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../clients/command.h"

@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_DEADLINE_H
 #define PAXOS_REDIS_DEADLINE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../server/api.h"

@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_FIELDS_H
 #define PAXOS_REDIS_FIELDS_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 /* Has HEXPIRE, HTTL and their kind come to the same on every host, if this server lets it. */

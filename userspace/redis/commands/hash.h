@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_HASH_H
 #define PAXOS_REDIS_HASH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../server/api.h"

@@ -3,7 +3,6 @@
 #ifndef PAXOS_REDIS_CLOCKS_H
 #define PAXOS_REDIS_CLOCKS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 void clocks_open(void);

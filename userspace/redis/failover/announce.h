@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_ANNOUNCE_H
 #define PAXOS_REDIS_ANNOUNCE_H
 
-#include <stdbool.h>
-
 void announce_open(const char *service);
 /* Call at each health check.  A peer has failed after @patience checks without its heartbeat. */
 void announce_check(bool healthy, unsigned int patience);

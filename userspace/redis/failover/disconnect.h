@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_DISCONNECT_H
 #define PAXOS_REDIS_DISCONNECT_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 /* Closes subscribers, clients with a client-side cache, and clients in blocking commands. */

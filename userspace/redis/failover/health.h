@@ -6,8 +6,6 @@
 #ifndef PAXOS_REDIS_HEALTH_H
 #define PAXOS_REDIS_HEALTH_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 void health_open(void);

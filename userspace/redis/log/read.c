@@ -3,7 +3,6 @@
  * Reads wait for a barrier, then for its slot to be executed here, and then for the expiry of any
  * overdue keys that they would see.
  */
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_READ_H
 #define PAXOS_REDIS_READ_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../clients/client.h"

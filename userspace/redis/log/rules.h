@@ -3,7 +3,6 @@
 #ifndef PAXOS_REDIS_RULES_H
 #define PAXOS_REDIS_RULES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "../server/api.h"

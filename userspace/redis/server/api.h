@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_API_H
 #define PAXOS_REDIS_API_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef PAXOS_REDIS_RENAMED_H
 #define PAXOS_REDIS_RENAMED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* True if the server has no command of this name. */

@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_FETCH_H
 #define PAXOS_REDIS_FETCH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "../../lib/address.h"

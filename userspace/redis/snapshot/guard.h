@@ -2,7 +2,6 @@
 #ifndef PAXOS_REDIS_GUARD_H
 #define PAXOS_REDIS_GUARD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define GUARD_UNVERIFIED "the data has not been verified against the log yet"

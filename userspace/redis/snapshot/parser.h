@@ -3,7 +3,6 @@
 #ifndef PAXOS_REDIS_PARSER_H
 #define PAXOS_REDIS_PARSER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

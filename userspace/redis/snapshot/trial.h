@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_TRIAL_H
 #define PAXOS_REDIS_TRIAL_H
 
-#include <stdbool.h>
-
 /* Precedes Redis's load at startup, and deals with the failed loads of earlier processes. */
 void trial_open(void);
 /* Follows that load. */

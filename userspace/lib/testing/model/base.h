@@ -3,7 +3,6 @@
 #ifndef MODEL_BASE_H
 #define MODEL_BASE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
