@@ -127,11 +127,11 @@ lock_beside_streams() {
 
 library_beside_streams() {
 	begin_saturated small 5
-	start_streams "${twelve_streams[@]}"
+	in_real_time start_streams "${twelve_streams[@]}"
 	sleep 0.4
 	# Without a claim, libpaxos refuses a log that has other values.
 	px 2 claim set kv libpaxos 0 >/dev/null
-	at 2 loadgen library -n 5 -k "$repetitions" | record libpaxos
+	at 2 chrt -f 1 loadgen library -n 5 -k "$repetitions" | record libpaxos
 	streams_run
 	end_contended
 }
