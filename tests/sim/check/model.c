@@ -308,13 +308,16 @@ static void begun_anew(struct node *node)
 	}
 }
 
-/* Until its history is compared, a node that returns from a fork may vote for the model's log. */
+/* Until its history is compared, a node that returns from a fork takes part in the model's log. */
 static void count_forked_votes(struct node *node)
 {
 	const struct flight *flight = node->disk.flight;
 	u32 i;
 
-	for (i = 0; node->sim->forked && i < flight->votes; i++)
+	if (!node->sim->forked)
+		return;
+	node->promised = port_max(node->promised, flight->vow.promised);
+	for (i = 0; i < flight->votes; i++)
 		accepted(node, flight->vote[i].slot, flight->vote[i].ballot, flight->vote[i].key);
 }
 
