@@ -1037,6 +1037,40 @@ static void what_is_read_back_is_never_half_there(struct kunit *test)
 	}
 }
 
+/* A value's length is its position in the batch, from 1 on.  0 stands for a commit record. */
+static void the_newest_entry_of_a_slot_is_found_in_any_order(struct kunit *test)
+{
+	static const u64 slots[][8] = {
+		{ 1, 2, 3, 4, 5, 6, 7, 8 }, { 8, 7, 6, 5, 4, 3, 2, 1 }, { 0, 1, 2, 0, 3, 4, 0, 5 },
+		{ 3, 4, 5, 3, 4, 6, 3, 9 }, { 9, 1, 9, 2, 0, 9, 3, 0 }, { 2, 2, 2, 2, 2, 2, 2, 2 },
+	};
+	struct paxos_record record, commit = { .type = PAXOS_RECORD_CHOSEN, .slot = 1 };
+	struct lab *lab = lab_start(test, 1, paxos_bit(A));
+	struct node *node = &lab->node[A];
+	struct paxos_batch_view view;
+	u32 row, i;
+
+	for (row = 0; row < ARRAY_SIZE(slots); row++) {
+		u32 newest[11] = {};
+
+		empty(node);
+		for (i = 0; i < ARRAY_SIZE(slots[0]); i++) {
+			newest[slots[row][i]] = i + 1;
+			if (slots[row][i])
+				add_value(node, slots[row][i], i + 1);
+			else
+				paxos_batch_append(node->batch, &commit);
+		}
+		put(lab, node);
+		KUNIT_ASSERT_TRUE(test, parse(lab, node, node->ring.offset, &view));
+		for (i = 1; i < ARRAY_SIZE(newest); i++) {
+			paxos_batch_entry(&view, i, &record);
+			KUNIT_EXPECT_EQ_MSG(test, record.entry.value.length, newest[i],
+					    "row %u, slot %u", row, i);
+		}
+	}
+}
+
 /*
  * Whoever makes a table from the disk, for a trim or for a peer, applies each slot or none:
  * a configuration that is lost would leave the wrong voters in it (rule 13).
@@ -1344,6 +1378,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_batch_never_wraps),
 	KUNIT_CASE(a_header_that_makes_no_sense_is_refused),
 	KUNIT_CASE(what_is_read_back_is_never_half_there),
+	KUNIT_CASE(the_newest_entry_of_a_slot_is_found_in_any_order),
 	KUNIT_CASE(a_table_is_not_made_past_a_lost_configuration),
 	KUNIT_CASE(an_acceptance_that_was_outlived_stays_so),
 	KUNIT_CASE(a_lost_configuration_is_missed_above_the_trim_point),

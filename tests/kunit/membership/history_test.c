@@ -193,6 +193,33 @@ static void a_node_far_behind_compares_its_last_value(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->tolerance, 0);
 }
 
+/* The group is idle, so no ACCEPT shows C that it lacks slots. */
+static void a_node_that_has_compared_fetches_at_once(struct kunit *test)
+{
+	struct lab *lab = lab_start_led(test);
+	const struct paxos_peer *peer;
+	u64 commit;
+	u32 ms;
+
+	lab_skip_in_guest(test);
+	lab->serving = true;
+	lab_propose(lab, A, "a", 1);
+	lab_live(lab, 1000);
+	lab_power_cut(lab, C);
+	lab_power_cut(lab, A);
+	learn_alone(lab, B, "", PAXOS_HISTORY_RECENT / 2 + 100);
+	lab_restart(lab, A);
+	lab_live(lab, 6000);
+	lab_restart(lab, C);
+	peer = replica(lab, C)->peer;
+	commit = replica(lab, C)->commit;
+	for (ms = 0; !peer[A].history.matched && !peer[B].history.matched; ms += 10) {
+		KUNIT_ASSERT_LT(test, ms, 3000u);
+		lab_live(lab, 10);
+	}
+	KUNIT_EXPECT_GT(test, replica(lab, C)->commit, commit);
+}
+
 static void one_difference_prevents_a_snapshot_from_another_peer(struct kunit *test)
 {
 	struct lab *lab = fork_far(test, 1);
@@ -741,6 +768,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(two_nodes_wait_for_the_third),
 	KUNIT_CASE(a_node_that_resumes_leaves_no_gap_in_its_numbers),
 	KUNIT_CASE(a_node_far_behind_compares_its_last_value),
+	KUNIT_CASE(a_node_that_has_compared_fetches_at_once),
 	KUNIT_CASE(one_difference_prevents_a_snapshot_from_another_peer),
 	KUNIT_CASE(one_difference_prevents_appending_uncompared_slots),
 	KUNIT_CASE(peers_that_were_rolled_back_supply_no_snapshot),
