@@ -23,7 +23,7 @@ wrong_reload() {
 	done
 	px 1 -t 5 propose kv after && uses 1 2 "$(address 2)" &&
 		refuses 4 "configured 10.1.0.2:7409, running $(address 2)" px 1 config diff "$(conf 1)" &&
-		refuses 4 "would not return" px 1 wait kv safe-to-stop
+		refuses 4 "would fail to restart" px 1 wait kv safe-to-stop
 }
 
 corrected_reload() {

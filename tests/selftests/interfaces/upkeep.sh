@@ -303,7 +303,7 @@ grows_when_full() {
 keeps_a_node_without_key() {
 	overfill && comes_true 30 says -2 field 1 tolerance &&
 		mv "$(key_of 1)" /tmp/moved.key || return
-	refuses 4 'would not return after a stop: cannot open' with_conf 1 resize --size 32M &&
+	refuses 4 'would fail to restart after a stop: cannot open' with_conf 1 resize --size 32M &&
 		is 1 field 1 incarnation && mv /tmp/moved.key "$(key_of 1)"
 }
 

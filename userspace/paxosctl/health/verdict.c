@@ -245,7 +245,7 @@ void verdict_check_restart(const struct ipc_status *status, struct verdict *verd
 	if (!obstacle)
 		return;
 	snprintf(verdict->trouble, sizeof(verdict->trouble),
-		 "node %u would not return after a stop: %s", status->node, obstacle);
+		 "node %u would fail to restart after a stop: %s", status->node, obstacle);
 	verdict->cannot_restart = true;
 	verdict->code = "cannot-restart";
 }

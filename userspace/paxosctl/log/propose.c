@@ -178,19 +178,22 @@ static int fail_client(const struct propose *propose, int code, const char *text
 {
 	const struct flight *failed = &propose->failed;
 	const char *advice = "repeat the same input";
+	char known[64] = "no line is known to be chosen";
 
+	if (propose->prefix)
+		snprintf(known, sizeof(known), "at least the first %" PRIu64 " lines are chosen",
+			 propose->prefix);
 	if (failed->error == EMSGSIZE)
 		advice = "shorten or remove that line, and repeat the run";
 	else if (!failed->error && propose->input.error == ENODATA)
 		advice = "then repeat the run";
 	if (propose->stream.differs)
-		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, but do not repeat this run: "
-			    STREAM_RIVAL, text, propose->prefix);
+		return fail(code, "%s; %s, but do not repeat this run: " STREAM_RIVAL, text, known);
 	if (!failed->refused && (failed->error == ESTALE || failed->error == ENOLINK))
-		return fail(code, "%s; at least the first %" PRIu64 " lines are chosen, but do not repeat this run: "
-			    STREAM_USE_NEW_ID, text, propose->prefix);
-	return fail(code, "%s; at least the first %" PRIu64 " lines are chosen; %s, unless %u other client ids have been used since this one last added a line",
-		    text, propose->prefix, advice, PAXOS_CLIENTS_MAX);
+		return fail(code, "%s; %s, but do not repeat this run: " STREAM_USE_NEW_ID,
+			    text, known);
+	return fail(code, "%s; %s; %s, unless %u other client ids have been used since this one last added a line",
+		    text, known, advice, PAXOS_CLIENTS_MAX);
 }
 
 /*
