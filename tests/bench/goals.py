@@ -87,7 +87,7 @@ SCENARIOS = {
     "stream-disk": {"paxos": 3, "nats": 3},
     "stream-clients": {"paxos": 3},
     "print": {"paxos": 3},
-    "busy": {"paxos": 2},
+    "busy": {"paxos": 3},
     "busy-large": {"paxos": 2},
     "busy-kinds": {"paxos": 1},
     "busy-basic": {"paxos": 2},

@@ -11,9 +11,9 @@
  * Each member gets an equal part of PAXOS_SHARED.  It adds its own entries among the last one to
  * two windows of the log, so that a node which is the only busy one can fill the window in a group
  * of any size.  The sum of the shares is thus at most PAXOS_SHARED and two windows.  It can be more
- * for a moment, because a share that shrinks takes no value back.  On a long path, a node's part of
- * those windows is scaled to its pipeline.  That holds for followers as for the leader, because the
- * turns are fair only among the nodes whose share lets them queue values.
+ * for a moment, because a share that shrinks takes no value back.  In a wide log, each of those
+ * windows is as long as the node's pipeline.  That holds for followers as for the leader, because
+ * the turns are fair only among the nodes whose share lets them queue values.
  *
  * A learner with a source holds each value for three round trips instead of two, so its entries
  * count one and a half times.  That can add a third window to the sum, which PAXOS_QUEUE_MAX
@@ -26,9 +26,9 @@
 /* The @count slots in @chosen were delivered.  Returns the total length of their values. */
 u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen, u32 count)
 {
+	u32 period = paxos_pipeline_slots(r), weight;
 	struct paxos_share s = r->share;
 	u64 bytes = 0;
-	u32 weight;
 
 	for (; count; count--, chosen++) {
 		bytes += chosen->entry.value.length;
@@ -36,8 +36,8 @@ u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *ch
 		if (chosen->entry.id.origin == r->settings.node)
 			s.own += weight;
 		s.all += weight;
-		if (s.all >= PAXOS_WINDOW)
-			s = (struct paxos_share) { .own_before = s.own };
+		if (s.all >= period)
+			s = (struct paxos_share) { .own_before = s.own * PAXOS_WINDOW / period };
 	}
 	r->share = s;
 	return bytes;
@@ -45,12 +45,11 @@ u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *ch
 
 static u32 share_of(const struct paxos_replica *r)
 {
-	u32 own = r->share.own + r->share.own_before;
+	u32 own = r->share.own + r->share.own_before * paxos_pipeline_slots(r) / PAXOS_WINDOW;
 
 	if (paxos_source(r) >= 0)
 		own += own / 2;
-	return own * paxos_pipeline_slots(r) / PAXOS_PIPELINE_MIN +
-	       PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
+	return own + PAXOS_SHARED / (paxos_count(r->newest.members) ?: 1);
 }
 
 u32 paxos_replica_pipeline(const struct paxos_replica *r)

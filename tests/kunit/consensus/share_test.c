@@ -113,7 +113,7 @@ static void the_first_member_counts_as_a_source(struct kunit *test)
 	say_heartbeat(lab, B, C, ballot_of(1, B), 0);
 	r->table.widened = 1;
 	r->pipeline.leader_slots = PAXOS_WIDE_WINDOW;
-	r->share = (struct paxos_share) { .own = PAXOS_WINDOW / 4 };
+	r->share = (struct paxos_share) { .own_before = PAXOS_WINDOW / 4 };
 	KUNIT_ASSERT_EQ(test, paxos_replica_pipeline(r), PAXOS_SHARED / 3 + PAXOS_WIDE_WINDOW / 4);
 	r->source = (struct paxos_source) { .node = A + 1, .member = A };
 	KUNIT_EXPECT_EQ(test, paxos_replica_pipeline(r),

@@ -166,6 +166,31 @@ static void five_voters_need_a_third_vote(struct kunit *test)
 	expect_answer(lab, 1, 3);
 }
 
+/* The window has one free slot, and B forwards two values. */
+static void a_leader_with_a_backlog_asks_for_no_direct_votes(struct kunit *test)
+{
+	struct paxos_event value = {
+		.type = PAXOS_EVENT_PROPOSE, .value = { .data = (const u8 *)"v", .length = 1 },
+	};
+	struct lab *lab = group(test, 5);
+	struct paxos_replica *r = lab->node[A].replica;
+
+	while (r->proposer.next_slot < r->delivered + PAXOS_WINDOW) {
+		lab_widen_share(lab, A);
+		lab_propose(lab, A, "a", 0);
+		drop_all(lab);
+	}
+	value.now_us = lab->now_us;
+	paxos_replica_step(lab->node[B].replica, &value, lab->node[B].fx);
+	lab_propose(lab, B, "w", 0);
+	give(lab, B, A, PAXOS_FORWARD);
+	KUNIT_ASSERT_EQ(test, r->turns.count, 1);
+	give(lab, A, C, PAXOS_ACCEPT);
+	lab_write(lab, C);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_ACCEPTED), 1);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_ACCEPTED), 0);
+}
+
 /* C holds slot 2 from an earlier ballot, so its vote at the new one covers only slot 3. */
 static void a_vote_covers_only_its_ballot(struct kunit *test)
 {
@@ -559,6 +584,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_slow_disk_gets_the_commit_notice_at_once),
 	KUNIT_CASE(the_slots_of_others_cause_no_delay),
 	KUNIT_CASE(five_voters_need_a_third_vote),
+	KUNIT_CASE(a_leader_with_a_backlog_asks_for_no_direct_votes),
 	KUNIT_CASE(a_vote_covers_only_its_ballot),
 	KUNIT_CASE(an_empty_vote_waits_for_the_promise),
 	KUNIT_CASE(a_vote_counts_by_the_voters_of_its_slot),
