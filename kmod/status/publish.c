@@ -45,7 +45,7 @@ static bool advance_view(struct paxos_group *group, struct paxos_published *publ
 	else if ((slots || group->engine.announce) && slots <= LIGHT_SLOTS)
 		age_max_us = LIGHT_VIEW_US;
 	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
-	       group->now_us - published->viewed_us < age_max_us &&
+	       !published->outdated && group->now_us - published->viewed_us < age_max_us &&
 	       published->room == paxos_diagnose_room(group) &&
 	       paxos_replica_view_advance(group->replica, &published->view);
 }
@@ -71,6 +71,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 	publish_state(group, published);
 	published->strays = group->strays;
 	published->keys = group->keys->view;
+	published->outdated = false;
 	published->viewed_us = group->now_us;
 	published->viewed_slot = published->view.delivered;
 }

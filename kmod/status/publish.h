@@ -39,6 +39,7 @@ struct paxos_published {
 	u64 since_us;			/* when @state last changed */
 	u64 published_us;		/* time of the last update, partial or whole */
 	u64 viewed_us;			/* time of the last whole update */
+	bool outdated;			/* this run needs one; only the engine uses this */
 	u64 viewed_slot;		/* the last delivered slot at that time */
 	struct paxos_strays strays;
 	struct paxos_keys_view keys;
