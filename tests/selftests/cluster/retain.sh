@@ -73,8 +73,12 @@ ok "reads in mode basic write nothing, and are current" reads_write_nothing
 ok "neither do conditions that a full journal refuses" refusals_write_nothing
 
 trim_spares_the_claim() {
-	group_with --retain 100 && px 3 claim set kv indexer 0 && sleep 1 && stop_node 3 &&
-		values 1 2500 && refuses 2 "its claim indexer needs them" px 1 trim kv 2000 --all &&
+	group_with --retain 100 && sleep 1 && px 3 -B - <<-EOF || return
+		claim set kv indexer 9999
+		claim set kv indexer 0
+		down kv
+	EOF
+	values 1 2500 && refuses 2 "its claim indexer needs them" px 1 trim kv 2000 --all &&
 		restart 1 && restart 2 && px 1 -t 20 wait kv ready &&
 		refuses 2 "may have claimed them" px 2 trim kv 2000
 }
@@ -89,7 +93,9 @@ short_gap_is_not_skipped() {
 	local slot
 	sleep 1 && stop_node 3 && values 1 10 && slot=$(chosen 1) && sleep 1 && px 1 trim kv "$slot" &&
 		px 2 trim kv "$slot" && sleep 2 && on 3 up "$(conf 3)" &&
+		refuses 3 "snapshot needed" px 3 -t 2 wait kv restored &&
 		is_state 3 snapshot-needed "a skip would discard values" &&
+		refuses 4 "only --force" on 3 backup kv /tmp/kept && on 3 backup kv /tmp/kept --force &&
 		px 1 trim kv "$slot" --all && first_is 3 $((slot + 1)) && is_well 3
 }
 

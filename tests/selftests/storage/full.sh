@@ -120,9 +120,9 @@ fill_to() { # percent
 
 is_quiet() { is 0 warnings && lacks "nothing trims" px 1 status kv; }
 
-warns() { # text
+warns() { # the kernel's text, the check's text
 	kernel_said "$1" && px 1 status kv --check &&
-		refuses 4 'nothing trims the log' px 1 status kv --check --strict &&
+		refuses 4 "${2:-$1}" px 1 status kv --check --strict &&
 		refuses 0 'paxosctl resize kv' px 1 status kv && large_values 20 && is 1 warnings
 }
 
@@ -142,7 +142,7 @@ retain_warns_of_a_claim() {
 	local i
 	options="--retain 100000" lone_voter || return
 	for ((i = 0; i < 10; i++)); do large_values 30 && is_quiet || return; done
-	px 1 claim set kv backup "$(field 1 first)" && fill_to 75 && warns 'because claim backup' &&
+	px 1 claim set kv backup "$(field 1 first)" && fill_to 75 && warns 'because claim backup' 'a claim prevents' &&
 		stop_node 1
 }
 

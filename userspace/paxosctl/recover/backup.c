@@ -78,6 +78,12 @@ static int find_goal(struct backup *backup)
 	int error;
 
 	backup->first = backup->status.first;
+	/* A barrier would succeed, with a slot that this node cannot reach. */
+	if (backup->status.snapshot && backup->status.kernel != PAXOS_KERNEL_MACHINE) {
+		backup->goal = backup->status.durable;
+		return backup->force ? EXIT_DONE :
+		       fail(EXIT_UNHEALTHY, "this node needs a snapshot, and other hosts have newer values, so only --force takes a backup here");
+	}
 	step_wait("barrier", "finding the newest acknowledged slot");
 	queued_start(&barrier, backup->queued.ipc, backup->queued.group, PAXOS_TIMEOUT_DEFAULT_MS);
 	error = ipc_barrier(barrier.ipc, barrier.group, barrier.timeout_ms);
