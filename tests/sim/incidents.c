@@ -236,17 +236,14 @@ static void limit_sizes_to(struct node *node, bool limited)
  */
 static void late_barrier(struct sim *sim)
 {
-	/* The leader cannot confirm the barrier, or its answer stays in the network. */
-	bool unconfirmed = sim_below(sim, 2);
 	struct node *node, *other;
 
-	/* With three voters, the request itself would confirm the leader. */
-	incident_resize(sim, unconfirmed ? 4 : 3);
+	incident_resize(sim, 3);
 	node = any_member(sim);
 	incident_stop(node);
 	incident_start(node);
 	incident_wait(sim, 4);
-	sim->network.held_type = unconfirmed ? PAXOS_HEARTBEAT_ACK : PAXOS_BARRIER_ANSWER;
+	sim->network.held_type = PAXOS_BARRIER_ANSWER;
 	sim->network.held_until_us = sim->now_us + 15ull * sim->config.election_ms * 1000 / 8;
 	admin_barrier_at(sim, node, 0);
 	keep_proposing(sim, 2);
