@@ -281,6 +281,7 @@ def exceptions_in_save_and_restore_lose_nothing():
             one.snapshot()
         assert log.buffer
         count = one.submit(b"+1")
+    machine = Counter()
     machine.restore = lambda file: 1 / 0
     with replica(1, machine) as one, raises(paxos.Stopped, cause=ZeroDivisionError):
         one.serve_forever()
@@ -365,6 +366,11 @@ def nothing_is_leaked():
     class Result:
         pass
 
+    def new_machine():
+        machine = Counter()
+        machine.apply = lambda value: Result()
+        return machine
+
     async def use(machine):
         async with replica(1, machine, paxos.aio.Replica) as one:
             result = weakref.ref(await one.submit(b"+1"))
@@ -374,10 +380,8 @@ def nothing_is_leaked():
     gc.collect()
     gc.disable()
     try:
-        machine = Counter()
-        machine.apply = lambda value: Result()
-        asyncio.run(use(machine))
-        one = replica(1, machine)
+        asyncio.run(use(new_machine()))
+        one = replica(1, machine := new_machine())
         equal(weakref.ref(one.submit(b"+1"))(), None)
         machine = weakref.ref(machine)
         with warnings.catch_warnings(record=True, action="always") as caught:

@@ -166,10 +166,10 @@ def values_are_applied_during_a_background_save():
     machine = Deferring()
     machine.may_write, machine.divisor, machine.saving = threading.Event(), 1, False
     count = asyncio.run(main())
-    with replica(1, machine) as one:
-        machine.count = 0
+    may_write = machine.may_write
+    with replica(1, machine := Deferring()) as one:
+        machine.may_write, machine.divisor = may_write, 0
         equal(one.submit(b""), count + 1)
-        machine.divisor = 0
         logging.disable()
         with raises(paxos.Refused, errno.EIO):
             one.snapshot()
