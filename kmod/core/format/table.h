@@ -241,6 +241,7 @@ u64 paxos_client_newest(const struct paxos_table *table, u64 client);
 u64 paxos_clients_epoch(const struct paxos_table *table);
 u64 paxos_clients_stamp(const struct paxos_table *table, u64 client, u64 sequence);
 bool paxos_clients_expired(const struct paxos_table *table, u64 epoch);
+bool paxos_clients_begin_renewal(const struct paxos_table *table, u64 *evictions);
 bool paxos_clients_admit(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			 u64 epoch);
 bool paxos_clients_valid(const struct paxos_table *table);
