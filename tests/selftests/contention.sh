@@ -12,7 +12,7 @@ producers=()
 # begin_contended small|large VOTERS [HOSTS]: a new group that node 1 leads, for lines of 64 bytes or
 # 32 KiB.  The small lines get slower disks and links, but still saturate the one CPU.
 begin_contended() {
-	local disk_us=8000 link=(delay 2ms) journal=${journal:-32M}
+	local disk_us=${disk_us:-8000} link=(delay 2ms) journal=${journal:-32M}
 	line_bytes=64 contended_hosts=${3:-$2}
 	if [ "$1" = large ]; then
 		local options="$options --retain 500"

@@ -97,7 +97,7 @@ devices_down() { # nodes
 
 # anew NODES: a cluster of healthy disks that knows nothing.
 anew() {
-	devices_up "$1" && format_disks "$1" && start_cluster "$1"
+	devices_up "$1" && format_disks "$@" && start_cluster "$1"
 }
 
 # kernel_said TEXT: since the last kernel_listens.

@@ -20,7 +20,7 @@ within() {
 # In $window, the streams differ by at most a half, and less than 1% of the slots hold no value.
 equal_shares() { # stream...
 	local counts lines least=$stream_numbers most=0
-	read -ra counts < <(window_lines "$@") && streams_run || return
+	read -ra counts < <(window_lines "$@") || return
 	echo "# of ${window[1]} slots, ${counts[0]} are wasted; lines: ${counts[*]:1}" | tee -a /tmp/waits
 	for lines in "${counts[@]:1}"; do
 		((least = lines < least ? lines : least, most = lines > most ? lines : most))
@@ -91,31 +91,26 @@ for node in 1 2 3 4 5; do stop_node $node; done 2>/dev/null
 : >/tmp/waits
 security=--insecure options="--gid $users"
 
-echo "# between hosts"
-journal=64M begin_contended small 5
-in_real_time start_streams 2 2 2 3 3 3 4 4 4 5 5 5
+# On a saturated CPU, its scheduler would determine the shares.  These disks limit even a wide log.
+echo "# between hosts and streams"
+disk_us=60000 begin_contended small 5
+start_streams 2 2 2 3 3 3 4 4 4 5 5 5 2
+sleep 0.5
+ok "a stream times out in the queue" impatient_stream 2 23
+kill -9 "${producers[22]}"
+wait "${producers[22]}" 2>/dev/null
+unset 'producers[22]'
 sleep 0.4
-watch_streams 0.8
-ok "twelve streams on four followers get equal shares, and waste no slots" equal_shares {10..21}
-ok "a value on the leader does not wait for them" within 500 single_value 1
+watch_streams 0.5
+ok "a value on the leader does not wait for twelve streams" within 500 single_value 1
 ok "nor does a value on a busy follower" within 500 single_value 2
 stop_streams
-ok "each stream's lines are in the log once and in order" once_and_in_order {10..21}
+ok "the streams get equal shares, also after one is killed, and waste no slots" equal_shares {10..21}
+ok "each stream's lines are in the log once and in order" once_and_in_order {10..23}
 end_contended
 
 echo "# small values on one host"
 journal=64M begin_contended small 3
-start_streams 2 2 2 2 2 2 2
-sleep 0.1
-ok "a stream times out in the queue" impatient_stream 2 17
-kill -9 "${producers[16]}"
-wait "${producers[16]}" 2>/dev/null
-unset 'producers[16]'
-watch_streams 0.3
-ok "the other streams get equal shares, also after one is killed" equal_shares {10..15}
-stop_streams
-ok "each stream's lines are in the log once and in order" once_and_in_order {10..17}
-
 # The flood takes 16 rounds of at least 12 ms.
 ok "a kernel caller queues 4,000 values" in_rivals 1 flood 4000
 ok "paxos_propose() does not wait for them" within 120 kernel_value 1

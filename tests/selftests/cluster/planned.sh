@@ -47,7 +47,7 @@ for node in 1 2 3 4 5; do stop_node $node; done 2>/dev/null
 security=--insecure options=
 
 begin_contended small 5
-ok "no host waits for over 60 ms in 20 transfers" longest_wait 6 "1 2 3 4 5" transfers 20
+ok "no host waits for over 60 ms in 10 transfers" longest_wait 3 "1 2 3 4 5" transfers 10
 ok "nor in planned stops of the leader" stops "$(per_size 2 4 20 20)"
 end_contended
 

@@ -69,7 +69,7 @@ sees_what_it_missed() {
 }
 
 reads_a_full_journal() { # mode
-	options="--mode $1" anew 3 && ! printf '%032000d\n' {1..999} | px 1 -b propose kv --lines >/tmp/slots &&
+	options="--mode $1" anew 3 --size 16M && ! long_lines 1000 | px 1 -b propose kv --lines >/tmp/slots &&
 		is "$(tail -n 1 /tmp/slots)" eval 'px 2 learn kv --tail 1 | cut -d " " -f 1'
 }
 
