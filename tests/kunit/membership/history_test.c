@@ -193,12 +193,13 @@ static void a_node_far_behind_compares_its_last_value(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->tolerance, 0);
 }
 
-/* The group is idle, so no ACCEPT shows C that it lacks slots. */
-static void a_node_that_has_compared_fetches_at_once(struct kunit *test)
+/* The group is idle, so no ACCEPT shows C that it lacks slots.  C may learn one while it asks. */
+static void expect_prompt_fetch(struct kunit *test, bool overtaken)
 {
+	struct paxos_message learn = { .type = PAXOS_LEARN, .slot = 2, .number = 1 };
+	struct paxos_message learnt = { .type = PAXOS_LEARNT };
+	struct paxos_item later = item_of(3, ballot_of(1, A), "b");
 	struct lab *lab = lab_start_led(test);
-	const struct paxos_peer *peer;
-	u64 commit;
 	u32 ms;
 
 	lab_skip_in_guest(test);
@@ -206,18 +207,35 @@ static void a_node_that_has_compared_fetches_at_once(struct kunit *test)
 	lab_propose(lab, A, "a", 1);
 	lab_live(lab, 1000);
 	lab_power_cut(lab, C);
+	lab_propose(lab, A, "b", 2);
+	lab_live(lab, 100);
+	later.entry.id = replica(lab, A)->history.value_id;
 	lab_power_cut(lab, A);
 	learn_alone(lab, B, "", PAXOS_HISTORY_RECENT / 2 + 100);
 	lab_restart(lab, A);
 	lab_live(lab, 6000);
 	lab_restart(lab, C);
-	peer = replica(lab, C)->peer;
-	commit = replica(lab, C)->commit;
-	for (ms = 0; !peer[A].history.matched && !peer[B].history.matched; ms += 10) {
+	lab->serving = false;
+	for (ms = 0; !replica(lab, C)->fetch.through; ms += 10) {
 		KUNIT_ASSERT_LT(test, ms, 3000u);
 		lab_live(lab, 10);
 	}
-	KUNIT_EXPECT_GT(test, replica(lab, C)->commit, commit);
+	if (overtaken)
+		lab_say(lab, B, C, &learnt, &later, 1);
+	lab->serving = true;
+	lab_say(lab, C, lab_node_at(lab, C, replica(lab, C)->fetch.peer), &learn, NULL, 0);
+	lab_settle(lab);
+	KUNIT_EXPECT_GT(test, replica(lab, C)->commit, 3ull);
+}
+
+static void a_node_that_has_compared_fetches_at_once(struct kunit *test)
+{
+	expect_prompt_fetch(test, false);
+}
+
+static void so_does_one_whose_comparison_is_outdated(struct kunit *test)
+{
+	expect_prompt_fetch(test, true);
 }
 
 static void one_difference_prevents_a_snapshot_from_another_peer(struct kunit *test)
@@ -769,6 +787,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_node_that_resumes_leaves_no_gap_in_its_numbers),
 	KUNIT_CASE(a_node_far_behind_compares_its_last_value),
 	KUNIT_CASE(a_node_that_has_compared_fetches_at_once),
+	KUNIT_CASE(so_does_one_whose_comparison_is_outdated),
 	KUNIT_CASE(one_difference_prevents_a_snapshot_from_another_peer),
 	KUNIT_CASE(one_difference_prevents_appending_uncompared_slots),
 	KUNIT_CASE(peers_that_were_rolled_back_supply_no_snapshot),
