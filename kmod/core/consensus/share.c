@@ -37,7 +37,7 @@ u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *ch
 			s.own += weight;
 		s.all += weight;
 		if (s.all >= period)
-			s = (struct paxos_share) { .own_before = s.own * PAXOS_WINDOW / period };
+			s = (struct paxos_share) { .own_before = s.own * PAXOS_WINDOW / s.all };
 	}
 	r->share = s;
 	return bytes;
