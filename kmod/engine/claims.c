@@ -131,6 +131,7 @@ void paxos_claims_complete(struct paxos_group *group)
 		memcpy(claims->durable, claims->next, sizeof(claims->durable));
 	spin_unlock(&group->published.lock);
 	WRITE_ONCE(claims->writing, PAXOS_WORK_IDLE);
+	paxos_reports_hurry(group);
 	request = paxos_queue_find(&group->queue, claims->cookie);
 	if (request)
 		finish_change(group, request, claims->error ? -EIO : 0);

@@ -42,6 +42,7 @@ void paxos_reports_close(struct paxos_group *group);
 void paxos_reports_exit(struct paxos_reports *reports);
 
 /* Under the engine lock. */
+void paxos_reports_hurry(struct paxos_group *group);
 void paxos_reports_on_claim(struct paxos_group *group, const char *name, bool deleted);
 void paxos_reports_receive(struct paxos_group *group, u32 member, const struct paxos_message *m);
 void paxos_reports_poll(struct paxos_group *group);
