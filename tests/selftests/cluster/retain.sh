@@ -93,9 +93,9 @@ short_gap_is_not_skipped() {
 	local slot
 	sleep 1 && stop_node 3 && values 1 10 && slot=$(chosen 1) && sleep 1 && px 1 trim kv "$slot" &&
 		px 2 trim kv "$slot" && sleep 2 && on 3 up "$(conf 3)" &&
+		on 3 backup kv /tmp/kept --force && refuses 4 "only --force" on 3 backup kv /tmp/other &&
 		refuses 3 "snapshot needed" px 3 -t 2 wait kv restored &&
 		is_state 3 snapshot-needed "a skip would discard values" &&
-		refuses 4 "only --force" on 3 backup kv /tmp/kept && on 3 backup kv /tmp/kept --force &&
 		px 1 trim kv "$slot" --all && first_is 3 $((slot + 1)) && is_well 3
 }
 

@@ -142,7 +142,7 @@ retain_warns_of_a_claim() {
 	local i
 	options="--retain 100000" lone_voter || return
 	for ((i = 0; i < 10; i++)); do large_values 30 && is_quiet || return; done
-	px 1 claim set kv backup "$(field 1 first)" && fill_to 75 && warns 'because claim backup' 'a claim prevents' &&
+	px 1 claim set kv backup "$(field 1 first)" && fill_to 75 && warns 'because claim backup' 'retain cannot trim' &&
 		stop_node 1
 }
 

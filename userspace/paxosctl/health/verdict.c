@@ -176,8 +176,7 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 			address_print(old, address));
 	if (status->untrimmed)
 		fprintf(file, "; the journal is filling up and %s",
-			status->retain && status->claims ? "a claim prevents trimming" :
-							   "nothing trims the log");
+			status->retain ? "retain cannot trim the log" : "nothing trims the log");
 	retain_list_flaws(status, file);
 	if (status->single_copy)
 		fprintf(file, "; %s slots %" PRIu64 " to %" PRIu64,

@@ -70,6 +70,13 @@ static int check_kind(const struct ipc_status *status)
 	return EXIT_DONE;
 }
 
+/* A barrier succeeds on such a node, but with a slot that the node cannot reach. */
+static bool is_stranded(const struct ipc_status *status)
+{
+	return status->snapshot && status->reason_code != PAXOS_REASON_SNAPSHOT_FOR_REPAIR &&
+	       status->kernel != PAXOS_KERNEL_MACHINE;
+}
+
 static int find_goal(struct backup *backup)
 {
 	struct ipc_result result;
@@ -78,8 +85,8 @@ static int find_goal(struct backup *backup)
 	int error;
 
 	backup->first = backup->status.first;
-	/* A barrier would succeed, with a slot that this node cannot reach. */
-	if (backup->status.snapshot && backup->status.kernel != PAXOS_KERNEL_MACHINE) {
+	if (is_stranded(&backup->status)) {
+		backup->complete = false;
 		backup->goal = backup->status.durable;
 		return backup->force ? EXIT_DONE :
 		       fail(EXIT_UNHEALTHY, "this node needs a snapshot, and other hosts have newer values, so only --force takes a backup here");
@@ -190,7 +197,8 @@ static int write_backup(struct backup *backup)
 	code = image_open(backup->status.device, &backup->from.image);
 	while (!code && !done) {
 		code = read_status(backup);
-		if (!code && needs_barrier(backup, backup->status.first))
+		if (!code && (needs_barrier(backup, backup->status.first) ||
+			      (is_stranded(&backup->status) && backup->status.durable < backup->goal)))
 			code = find_goal(backup);
 		if (!code && backup->status.durable >= backup->goal)
 			code = attempt(backup, &done);
