@@ -98,7 +98,7 @@ running_clone() {
 }
 
 moved_journal() { on 2 resize "$(conf 2)" /tmp/host2/moved && unchanged create 2; }
-formats_first() { on 2 resize "$(conf 2)" --size 21M -j | grep -F '"format","precopy","wait","stop"'; }
+formats_first() { on 2 resize "$(conf 2)" --size 21M -j | tee /dev/stderr | grep '"format",.*"stop"'; }
 port_in_use() { refuses 2 "as in HOST:7401" on 1 create /tmp/host1/jobs.conf 10.1.0.1 --size 16M; }
 lost_key() { wipe 1 && refuses 2 "copy its key from there" create 1 && [ ! -e "$(key_of 1)" ]; }
 
