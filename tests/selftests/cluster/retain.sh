@@ -73,12 +73,9 @@ ok "reads in mode basic write nothing, and are current" reads_write_nothing
 ok "neither do conditions that a full journal refuses" refusals_write_nothing
 
 trim_spares_the_claim() {
-	group_with --retain 100 && sleep 1 && px 3 -B - <<-EOF || return
-		claim set kv indexer 9999
-		claim set kv indexer 0
-		down kv
-	EOF
-	values 1 2500 && refuses 2 "its claim indexer needs them" px 1 trim kv 2000 --all &&
+	group_with --retain 100 && sleep 1 && px 3 claim set kv indexer 9999 && sleep 0.01 &&
+		printf '%s\n' "claim set kv indexer 0" "down kv" | px 3 -B - &&
+		values 1 2500 && refuses 2 "its claim indexer needs them" px 1 trim kv 2000 --all &&
 		restart 1 && restart 2 && px 1 -t 20 wait kv ready &&
 		refuses 2 "may have claimed them" px 2 trim kv 2000
 }
