@@ -239,6 +239,8 @@ void client_abandon(struct client *client, const char *why)
 
 void client_close(struct client *client)
 {
+	if (!client)
+		return;
 	if (client->consuming)
 		consumers_note_hangup();
 	redis.close_client(NULL, client->id);
