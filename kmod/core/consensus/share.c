@@ -45,7 +45,9 @@ u64 paxos_share_delivered(struct paxos_replica *r, const struct paxos_chosen *ch
 
 static u32 share_of(const struct paxos_replica *r)
 {
-	u32 own = r->share.own + r->share.own_before * paxos_pipeline_slots(r) / PAXOS_WINDOW;
+	u32 slots = paxos_pipeline_slots(r);
+	/* The pipeline may have narrowed since the last delivery. */
+	u32 own = port_min(r->share.own, slots) + r->share.own_before * slots / PAXOS_WINDOW;
 
 	if (paxos_source(r) >= 0)
 		own += own / 2;
