@@ -155,7 +155,7 @@ static u32 slots_beside_lag(struct paxos_replica *r, u32 slots)
 	return r->pipeline.slots;
 }
 
-static void only_a_healthy_member_that_lags_halves_the_pipeline(struct kunit *test)
+static void only_a_healthy_member_that_lags_narrows_the_pipeline(struct kunit *test)
 {
 	struct paxos_replica *r = leader(test);
 	struct paxos_peer *peer = &r->peer[C];
@@ -166,11 +166,11 @@ static void only_a_healthy_member_that_lags_halves_the_pipeline(struct kunit *te
 	peer->heard_us = r->now_us;
 	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, recent), 4 * PAXOS_WINDOW);
 	peer->heard_us = r->now_us;
-	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, recent + 1), 2 * PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, recent + 1), 0);
 	/* Silence explains no more than one and a half heartbeats. */
 	r->now_us += 2 * paxos_heartbeat_us(r);
 	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, explained), 4 * PAXOS_WINDOW);
-	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, explained + 1), 2 * PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, explained + 1), 0);
 	KUNIT_EXPECT_FALSE(test, paxos_pipeline_wants_wide(r));
 	peer->summary.impairment = PAXOS_REASON_DISK_HUNG;
 	KUNIT_EXPECT_EQ(test, slots_beside_lag(r, 2 * explained), 4 * PAXOS_WINDOW);
@@ -189,7 +189,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_pipeline_holds_four_rounds_at_the_latest_rate),
 	KUNIT_CASE(a_leader_discards_a_measurement_under_half_a_round_trip),
 	KUNIT_CASE(a_leader_that_needs_two_windows_wants_a_wide_log),
-	KUNIT_CASE(only_a_healthy_member_that_lags_halves_the_pipeline),
+	KUNIT_CASE(only_a_healthy_member_that_lags_narrows_the_pipeline),
 	{}
 };
 

@@ -186,6 +186,7 @@ static int attempt(struct backup *backup, bool *done)
 
 static int write_backup(struct backup *backup)
 {
+	const struct ipc_status *status = &backup->status;
 	struct copy *copy = &backup->copy;
 	struct dormant_note note = { 0 };
 	bool done = false;
@@ -197,8 +198,8 @@ static int write_backup(struct backup *backup)
 	code = image_open(backup->status.device, &backup->from.image);
 	while (!code && !done) {
 		code = read_status(backup);
-		if (!code && (needs_barrier(backup, backup->status.first) ||
-			      (is_stranded(&backup->status) && backup->status.durable < backup->goal)))
+		if (!code && (needs_barrier(backup, status->first) ||
+			      (is_stranded(status) && status->durable < backup->goal)))
 			code = find_goal(backup);
 		if (!code && backup->status.durable >= backup->goal)
 			code = attempt(backup, &done);
